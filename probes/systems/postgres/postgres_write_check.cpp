@@ -8,6 +8,8 @@
 #include <string_view>
 #include <utility>
 
+#include "daemon/core/base/error_codes.hpp"
+
 namespace qw::probes {
 namespace {
 
@@ -45,7 +47,7 @@ CheckResult postgres_connection_failure(const Error& error) {
   if (error.code() == "57P03") return CheckResult::unavailable(error.message());
   if (error.code() == "53300" || error.code() == kPostgresOwnLimit)
     return CheckResult::impossible(GapReason::limit, error.message());
-  if (error.code() == "53100") return CheckResult::disk_full(error.message());
+  if (error.code() == codes::kDiskFull) return CheckResult::disk_full(error.message());
   return CheckResult::from(error);
 }
 
@@ -100,7 +102,7 @@ CheckResult postgres_write_failure(const Error& error) {
   }
 
   // Insufficient resources, exhausted IDs, I/O errors and corrupted data.
-  if (state == "53100") return CheckResult::disk_full(error.message());
+  if (state == codes::kDiskFull) return CheckResult::disk_full(error.message());
   if (state.starts_with("53") || state.starts_with("54") || state.starts_with("58") ||
       state.starts_with("XX"))
     return CheckResult::refused(error.message());
