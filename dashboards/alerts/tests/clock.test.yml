@@ -100,7 +100,7 @@ tests:
         exp_alerts:
           - exp_labels: {member: "db2:5432", severity: "warning", state: "cannot_prove", system: "postgres", target: "broken"}
             exp_annotations:
-              description: "postgres broken: for 15 minutes, quorumwatch has been unable to tell whether the clock of db2:5432 is correct, because the measurement is less precise than the tolerance."
+              description: "postgres broken: for 15 minutes, quorumwatch has been unable to determine whether the clock of db2:5432 is correct, because the measurement is less precise than the tolerance."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockUnproved"
               first_step: "If the member responds, add a more precise source, such as an NTP `clocks` target. Do not change a clock because of this alert."

@@ -131,7 +131,7 @@ spec:
           annotations:
             summary: Clock offset has been too uncertain to verify for 15 minutes.
             description: >-
-              {{ $labels.system }} {{ $labels.target }}: for 15 minutes, quorumwatch has been unable to tell whether the clock of {{ $labels.member }}
+              {{ $labels.system }} {{ $labels.target }}: for 15 minutes, quorumwatch has been unable to determine whether the clock of {{ $labels.member }}
               is correct, because {{ if printf "quorumwatch_member_up{system=%q,target=%q,member=%q,instance=%q} == 0"
               $labels.system $labels.target $labels.member $labels.instance | query }}the member is unreachable{{ else
               }}the measurement is less precise than the tolerance{{ end }}.
