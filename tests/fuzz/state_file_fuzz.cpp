@@ -6,9 +6,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
+#include <map>
 #include <string>
 #include <string_view>
 
+#include "daemon/alerting/rules/saved_consumers.hpp"
+#include "daemon/alerting/rules/saved_episodes.hpp"
+#include "daemon/alerting/rules/saved_lag.hpp"
 #include "daemon/alerting/rules/state_file.hpp"
 
 namespace {
@@ -22,6 +26,18 @@ std::uint32_t crc32c(std::string_view bytes) {
   return ~crc;
 }
 
+/// The verdict stores its own records as text in the annotations.
+void unpack_records(const qw::rules::SavedState& state) {
+  qw::health::Verdict verdict;
+  std::map<qw::TargetId, qw::health::LagBounds> bounds;
+  for (const auto& rule : state.rules) {
+    qw::rules::unpack_consumers(rule, verdict);
+    qw::rules::unpack_lag(rule, bounds);
+  }
+  qw::rules::keep_pages_of_lost_messages(state, verdict);
+  qw::rules::unpack_episodes(state);
+}
+
 void look(std::string_view bytes) {
   auto state = qw::rules::decode_state(bytes);
   const auto declared = qw::rules::declared_state_size(bytes);
@@ -29,6 +45,7 @@ void look(std::string_view bytes) {
   if (declared != bytes.size()) std::abort();
   if (qw::rules::encode_state(*state) != bytes) std::abort();
   qw::rules::resume_state(*state, 1'700'000'000'000, "boot", 5);
+  unpack_records(*state);
 }
 
 }  // namespace
