@@ -342,8 +342,9 @@ class Release050(SinceVerdict, unittest.TestCase):
     name, version = "0.5.0", "0.5.0"
 
 
-class Release060(SinceVerdict, unittest.TestCase):
-    name, version = "0.6.0", "0.6.0"
+class SinceWaitingProblems(SinceVerdict):
+    """The checks for 0.6.0 and later."""
+
     # A consumer that is still within its wait is stored as a problem, and has no pending alert.
     alerts = SinceVerdict.alerts - {("QuorumwatchConsumerStalled", "up", "pending")}
 
@@ -352,6 +353,29 @@ class Release060(SinceVerdict, unittest.TestCase):
         self.site.start()
         waiting = r'(?m)^quorumwatch_problem{code="consumer_stalled",.*topic="jobs".*} 1$'
         self.site.wait_for(lambda: re.search(waiting, self.site.get("/metrics")), "the stored problem")
+
+
+class Release060(SinceWaitingProblems, unittest.TestCase):
+    name, version = "0.6.0", "0.6.0"
+
+
+class Release070(SinceWaitingProblems, unittest.TestCase):
+    name, version = "0.7.0", "0.7.0"
+
+    def consumer_history(self):
+        """The key, the position and the pause in seconds of the only consumer."""
+        state = (self.site.storage / "alerts.state").read_bytes()
+        (history,) = re.findall(rb"(\d+) \d+ (\d+) (\d+)(?: \d+){7,}\n", state)
+        return [int(number) for number in history]
+
+    def test_the_pause_of_a_consumer_continues(self):
+        *place, pause = self.consumer_history()
+        self.start()
+        self.settle()
+        self.assertEqual(self.site.stop(), 0, self.site.log())
+        *new_place, new_pause = self.consumer_history()
+        self.assertEqual(new_place, place)
+        self.assertGreater(new_pause, pause)
 
 
 class Fixtures(unittest.TestCase):
