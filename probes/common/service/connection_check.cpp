@@ -19,6 +19,8 @@ constexpr Nanoseconds kWaitForConnection = std::chrono::milliseconds(100);
 /// The scheduler has the same limits for a delayed daemon, but it measures only during probe rounds.
 constexpr Nanoseconds kToleratedOwnDelay = kConnectionTimeout / 4;
 constexpr Nanoseconds kLongestOwnDelay = std::chrono::minutes(3);
+/// After a block has begun or ended. It may affect other members too, or return between two regular attempts.
+constexpr Nanoseconds kCloseWatch = std::chrono::minutes(2);
 
 bool affects_other_clients(const Error& error) {
   if (codes::is_server_full(error)) return true;
@@ -41,6 +43,11 @@ bool ConnectionCheck::is_leader(const Facts& facts, const std::string& member) {
   });
 }
 
+/// A full server needs no close watch, because its counters show when it is full again.
+bool ConnectionCheck::Member::is_blocked() const {
+  return failures >= 2 && !codes::is_server_full(result.error());
+}
+
 bool ConnectionCheck::has_connected(const std::string& member) const {
   const auto found = members_.find(member);
   return found != members_.end() && found->second.has_connected;
@@ -61,19 +68,22 @@ Task<void> ConnectionCheck::run(Prepare prepare, Facts& into, SteadyTime deadlin
   }
 
   const auto now = clock_->steady();
+  unsigned place = 0;
   for (const auto& name : responding) {
     const auto [entry, is_new] = members_.try_emplace(name);
     auto& member = entry->second;
+    // The members take turns, so a block of the whole cluster is found sooner at the same cost.
+    const unsigned turn = place++;
     if (is_new) {
-      member.attempted = now;
+      const auto count = static_cast<unsigned>(responding.size());
+      member.attempted = now - pace_.pause * turn / count;
+      member.rounds = pace_.rounds * turn / count;
       continue;
     }
     member.has_connected = false;
     collect(member);
-    // The allowance for jitter keeps an attempt from slipping into the next round.
-    const bool is_due = ++member.rounds >= pace_.rounds && now - member.attempted >= pace_.pause * 19 / 20;
-    if (member.job || !(is_due || member.failures > 0 || member.delayed_since || full.contains(name)))
-      continue;
+    ++member.rounds;
+    if (member.job || !(is_due(member, now) || full.contains(name))) continue;
     if (!member.attempt) member.attempt = prepare(name);
     start(member, now + std::max<Nanoseconds>(kConnectionTimeout, deadline - now));
   }
@@ -97,6 +107,14 @@ Task<void> ConnectionCheck::measure(Task<Result<void>> attempt, SteadyTime deadl
            .ended_early = clock->steady() < deadline};
 }
 
+bool ConnectionCheck::is_due(const Member& member, SteadyTime now) const {
+  if (member.failures > 0 || member.delayed_since) return true;
+  // A rejected login is not repeated sooner, because that could lock the account.
+  if (now < watched_until_ && member.result.has_value()) return true;
+  // The allowance for jitter keeps an attempt from slipping into the next round.
+  return member.rounds >= pace_.rounds && now - member.attempted >= pace_.pause * 19 / 20;
+}
+
 void ConnectionCheck::start(Member& member, SteadyTime deadline) {
   member.attempted = clock_->steady();
   member.rounds = 0;
@@ -108,6 +126,7 @@ void ConnectionCheck::start(Member& member, SteadyTime deadline) {
 void ConnectionCheck::collect(Member& member) {
   if (!member.job || !member.job->has_ended()) return;
   member.job.reset();
+  const bool was_blocked = member.is_blocked();
   const auto& [result, was_delayed, ended_early] = *member.outcome;
   // A backoff repeats the previous timeout without connecting, which is no new evidence.
   const bool is_doubtful = was_delayed || (member.delayed_since && ended_early);
@@ -122,6 +141,8 @@ void ConnectionCheck::collect(Member& member) {
   }
   member.has_connected = result.has_value();
   member.failures = !result && affects_other_clients(result.error()) ? member.failures + 1 : 0;
+  if (member.is_blocked() != was_blocked)
+    watched_until_ = member.suspect_until = clock_->steady() + kCloseWatch;
 }
 
 void ConnectionCheck::report(const std::string& name, const Member& member, Facts& into) const {
@@ -137,9 +158,9 @@ void ConnectionCheck::report(const std::string& name, const Member& member, Fact
     return;
   }
 
-  // One failure may be packet loss or the start of a restart.
-  if (member.failures < 2 && !codes::is_server_full(error)) return;
+  // One failure may be packet loss or the start of a restart, unless the member has just been blocked.
   const auto now = clock_->steady();
+  if (member.failures < 2 && now >= member.suspect_until && !codes::is_server_full(error)) return;
   into.service.push_back(reported_refusal(name, {now, now}, Operation::read,
                                           is_essential_ && is_essential_(into, name),
                                           "new connections fail: " + error.message()));

@@ -55,14 +55,18 @@ class ConnectionCheck {
     /// Since when every attempt has had a timeout that the daemon's own delay can explain.
     std::optional<SteadyTime> delayed_since = {};
     SteadyTime attempted = {};
-    unsigned rounds = 0;    ///< since the last attempt
-    unsigned failures = 0;  ///< consecutive ones that affect other clients too
+    SteadyTime suspect_until = {};  ///< its own block has begun or ended recently
+    unsigned rounds = 0;            ///< since the last attempt
+    unsigned failures = 0;          ///< consecutive ones that affect other clients too
     bool has_connected = false;
+
+    bool is_blocked() const;
   };
   static Task<void> measure(Task<Result<void>> attempt, SteadyTime deadline, asio::any_io_executor executor,
                             const Clock* clock, std::shared_ptr<Outcome> into);
   void start(Member& member, SteadyTime deadline);
-  static void collect(Member& member);
+  bool is_due(const Member& member, SteadyTime now) const;
+  void collect(Member& member);
   void report(const std::string& name, const Member& member, Facts& into) const;
 
   asio::any_io_executor executor_;
@@ -70,6 +74,7 @@ class ConnectionCheck {
   Pace pace_;
   IsEssential is_essential_;
   std::map<std::string, Member> members_;  ///< those that responded in the last round
+  SteadyTime watched_until_;               ///< all members are checked in each round until then
 };
 
 }  // namespace qw::probes

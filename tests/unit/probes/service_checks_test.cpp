@@ -402,7 +402,7 @@ class NewConnections : public ServiceChecks {
     for (int round = 0; round < count; ++round) {
       clock_.ahead += interval;
       facts = Facts();
-      facts.responded.push_back({"a", by_alias_});
+      for (const auto& member : members_) facts.responded.push_back({member, by_alias_});
       facts.claims.emplace_back().member = "a";
       facts.claims.back().claim = Claim::leader;
       run(check_.run(prepare, facts, clock_.steady() + qw::test::kNoHang));
@@ -411,6 +411,7 @@ class NewConnections : public ServiceChecks {
   }
 
   ConnectionCheck check_{context(), ConnectionCheck::pace(/*is_costly=*/false), &ConnectionCheck::is_leader};
+  std::vector<std::string> members_{"a"};
   Result<void> outcome_;
   Nanoseconds pause_{};  ///< of the daemon, during each attempt
   int attempts_ = 0;
@@ -434,6 +435,46 @@ TEST_F(NewConnections, ATimeoutIsConfirmedAndThenRetriedInEachRound) {
   EXPECT_TRUE(refusal.essential);
   outcome_ = {};
   EXPECT_TRUE(run_rounds(1).service.empty());
+}
+
+TEST_F(NewConnections, MembersTakeTurns) {
+  members_ = {"a", "b", "c"};
+  run_rounds(1);
+  for (int turn = 1; turn <= 9; ++turn) {
+    run_rounds(2);
+    EXPECT_EQ(attempts_, turn);
+  }
+}
+
+TEST_F(NewConnections, ABlockOfOneMemberIsCheckedOnTheOthersAtOnce) {
+  members_ = {"a", "b", "c"};
+  outcome_ = fail(ErrorKind::timeout, "timed out");
+  EXPECT_EQ(run_rounds(4).service.size(), 1U);
+  EXPECT_EQ(run_rounds(2).service.size(), 3U);
+}
+
+TEST_F(NewConnections, ABlockThatReturnsWithinTwoMinutesIsReportedAtOnce) {
+  outcome_ = fail(ErrorKind::timeout, "timed out");
+  run_rounds(60);
+  outcome_ = {};
+  EXPECT_TRUE(run_rounds(3).service.empty());
+  outcome_ = fail(ErrorKind::timeout, "timed out");
+  EXPECT_EQ(run_rounds(1).service.size(), 1U);
+
+  outcome_ = {};
+  run_rounds(24);
+  attempts_ = 0;
+  run_rounds(12);
+  EXPECT_EQ(attempts_, 2);
+}
+
+TEST_F(NewConnections, ALoginThatIsRejectedAfterABlockIsNotRetriedSooner) {
+  outcome_ = fail(ErrorKind::timeout, "timed out");
+  run_rounds(8);
+  outcome_ = fail(ErrorKind::rejected, "wrong password");
+  attempts_ = 0;
+  run_rounds(6);
+  EXPECT_EQ(attempts_, 1);
 }
 
 TEST_F(NewConnections, APausedDaemonIgnoresItsTimeoutsForThreeMinutes) {
