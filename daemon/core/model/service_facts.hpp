@@ -39,6 +39,9 @@ struct ServiceResult {
   std::string reason = {};  ///< for people; quotes the server, with secrets masked
   DiskFault disk = DiskFault::none;
   bool partial = false;  ///< only a part of the server refuses, such as one database
+  /// The daemon's new connections do not reach the server. The cause, such as a firewall, may spare local
+  /// clients.
+  bool blocked = false;
 };
 
 /// Requests that wait inside a server. They are stalled if `progress` stands still.

@@ -672,6 +672,7 @@ void fields(auto& io, Is<ServiceResult> auto& x) {
   io.text("reason", x.reason, Text::other);
   io("disk", x.disk);
   io("partial", x.partial);
+  io("blocked", x.blocked);
 }
 
 void fields(auto& io, Is<PendingWork> auto& x) {

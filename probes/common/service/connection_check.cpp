@@ -21,6 +21,8 @@ constexpr Nanoseconds kToleratedOwnDelay = kConnectionTimeout / 4;
 constexpr Nanoseconds kLongestOwnDelay = std::chrono::minutes(3);
 /// After a block has begun or ended. It may affect other members too, or return between two regular attempts.
 constexpr Nanoseconds kCloseWatch = std::chrono::minutes(2);
+/// One failure may be packet loss or the start of a restart.
+constexpr unsigned kFailuresToConfirm = 2;
 
 bool affects_other_clients(const Error& error) {
   if (codes::is_server_full(error)) return true;
@@ -45,7 +47,7 @@ bool ConnectionCheck::is_leader(const Facts& facts, const std::string& member) {
 
 /// A full server needs no close watch, because its counters show when it is full again.
 bool ConnectionCheck::Member::is_blocked() const {
-  return failures >= 2 && !codes::is_server_full(result.error());
+  return failures >= kFailuresToConfirm && !codes::is_server_full(result.error());
 }
 
 bool ConnectionCheck::has_connected(const std::string& member) const {
@@ -158,12 +160,13 @@ void ConnectionCheck::report(const std::string& name, const Member& member, Fact
     return;
   }
 
-  // One failure may be packet loss or the start of a restart, unless the member has just been blocked.
   const auto now = clock_->steady();
-  if (member.failures < 2 && now >= member.suspect_until && !codes::is_server_full(error)) return;
+  const bool is_full = codes::is_server_full(error);
+  if (member.failures < kFailuresToConfirm && now >= member.suspect_until && !is_full) return;
   into.service.push_back(reported_refusal(name, {now, now}, Operation::read,
                                           is_essential_ && is_essential_(into, name),
                                           "new connections fail: " + error.message()));
+  into.service.back().blocked = !is_full;
 }
 
 }  // namespace qw::probes

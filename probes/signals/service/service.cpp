@@ -10,6 +10,7 @@
 
 #include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/fact_members.hpp"
 #include "probes/signals/service/service_metrics.hpp"
 
 namespace qw::signals {
@@ -154,7 +155,7 @@ void Service::add_failure(const ServiceResult& result, Nanoseconds limit, int ra
     const auto step = std::max(result.asked.received - failure.last, Nanoseconds{});
     failure.lasted += failure.interrupted ? std::min(step, kCreditAfterGap) : step;
     failure.limit = limit;
-    failure.essential = failure.checked = false;
+    failure.essential = failure.checked = failure.blocked = false;
     failure.disk = DiskFault::none;
   }
 
@@ -164,6 +165,7 @@ void Service::add_failure(const ServiceResult& result, Nanoseconds limit, int ra
   failure.limit = std::min(failure.limit, limit);
   failure.essential = failure.essential || result.essential;
   failure.checked = failure.checked || !result.reported;
+  failure.blocked = failure.blocked || result.blocked;
   if (result.disk != DiskFault::none) failure.disk = result.disk;
 
   // The reason is a label value, so it changes only for a better one.
@@ -236,6 +238,13 @@ void Service::judge(Operation operation, const Facts& facts) {
   const auto is_essential = [](const auto& entry) { return entry.second->essential; };
   const auto overdue = [](const auto& entry) { return entry.second->lasted - entry.second->limit; };
   const auto is_checked = [](const auto& entry) { return entry.second->checked; };
+  const auto is_blocked = [](const auto& entry) { return entry.second->blocked; };
+  // A firewall spares connections from the member's own host, so those show nothing about other clients.
+  const auto is_failing_or_local = [&](const auto& response) {
+    return host_of(response.member) == facts.traits.own_host ||
+           std::ranges::any_of(failing,
+                               [&response](const auto& entry) { return entry.first == response.member; });
+  };
   const auto half = (std::ssize(facts.responded) + std::ssize(facts.unanswered)) / 2;
   auto decisive = failing.begin();
   if (std::ranges::any_of(failing, is_essential)) {
@@ -245,6 +254,9 @@ void Service::judge(Operation operation, const Facts& facts) {
     // Clients stay with a member that responds with errors, so most of them fail.
     decisive += half;
     std::ranges::nth_element(failing, decisive, std::ranges::greater(), overdue);
+  } else if (std::ranges::count_if(failing, is_blocked) > half &&
+             std::ranges::all_of(facts.responded, is_failing_or_local)) {
+    decisive = std::ranges::min_element(failing, {}, overdue);
   } else {
     // A member that makes no statement may be healthy, and so may an unreachable one.
     const bool covers_all =

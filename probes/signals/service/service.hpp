@@ -29,6 +29,7 @@ class Service {
     DiskFault disk = DiskFault::none;
     bool essential = false;
     bool checked = false;  ///< the daemon's own request failed
+    bool blocked = false;  ///< as in ServiceResult
     int rank = 0;          ///< of the evidence that `reason` comes from
     std::string reason = {};
   };

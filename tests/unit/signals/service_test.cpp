@@ -162,6 +162,30 @@ TEST_F(ServiceSignal, FailedReadsOnAMajorityAreAnOutage) {
             12);
 }
 
+TEST_F(ServiceSignal, AMemberOnTheOwnHostDoesNotHideABlockOfAllOthers) {
+  const auto pages_if = [this](const std::string& own_host, const std::vector<std::string>& refusing,
+                               bool blocked) {
+    service_ = Service();
+    return rounds_until_page([&](int) {
+             facts_.traits.own_host = own_host;
+             for (auto& response : facts_.responded) {
+               response.member += ":2379";
+               add(response.member, kRead, ServiceOutcome::succeeded);
+             }
+             for (const auto& host : refusing) {
+               auto& result = add(host + ":2379", kRead, ServiceOutcome::refused);
+               result.reported = true;
+               result.blocked = blocked;
+             }
+           }) > 0;
+  };
+  EXPECT_TRUE(pages_if("a", {"b", "c"}, /*blocked=*/true));
+  EXPECT_FALSE(pages_if("", {"b", "c"}, /*blocked=*/true)) << "a accepts connections from another host";
+  EXPECT_FALSE(pages_if("a", {"b"}, /*blocked=*/true));
+  EXPECT_FALSE(pages_if("a", {"b", "c"}, /*blocked=*/false))
+      << "a connection limit applies to local clients too";
+}
+
 TEST_F(ServiceSignal, AServerWithNoConnectionForTheProbeIsAnOutageIfItIsFollowed) {
   const auto pages_for = [&](std::string_view code, const std::string& followed) {
     for (int round = 0; round < 3; ++round) {
