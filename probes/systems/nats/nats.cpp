@@ -23,6 +23,7 @@
 #include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/systems/nats/nats_alarms.hpp"
+#include "probes/systems/nats/nats_client_port.hpp"
 #include "probes/systems/nats/nats_listing.hpp"
 #include "probes/systems/nats/nats_round_trips.hpp"
 #include "probes/systems/nats/nats_write_check.hpp"
@@ -56,17 +57,17 @@ bool is_nats_peer_active(const wire::NatsPeer& peer) {
 /// /varz costs the server about as much as a probe round.
 constexpr ConnectionCheck::Pace kNatsVarzPace{std::chrono::seconds(100), 20};
 
-/// The monitoring port shares the file descriptors of the client port, but not its limit or its firewall
-/// rules.
+/// The monitoring port shares the file descriptors of the client port, and reports its limit.
 Task<Result<void>> check_nats_connections(std::shared_ptr<HttpMember> server, std::string path,
-                                          std::shared_ptr<wire::NatsUsage> connections, SteadyTime deadline) {
-  const auto reply = co_await server->get(std::move(path), &wire::parse_nats_connections, deadline);
+                                          std::shared_ptr<wire::NatsVarz> varz, SteadyTime deadline) {
+  const auto reply = co_await server->get(std::move(path), &wire::parse_nats_varz, deadline);
   server->close();
-  *connections = reply ? reply->value : wire::NatsUsage();
+  varz->connections = {};
   if (!reply && reply.error().step() == ErrorStep::connect)
     co_return fail(ErrorKind::internal, reply.error().message());
   if (!reply) co_return std::unexpected(reply.error());
-  if (connections->limit > 0 && connections->used >= connections->limit)
+  *varz = reply->value;
+  if (varz->connections.limit > 0 && varz->connections.used >= varz->connections.limit)
     co_return fail(ErrorKind::rejected, "max_connections is reached", codes::kServerFull);
   co_return Result<void>();
 }
@@ -78,7 +79,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
         pool_(context.pool),
         options_(options),
         same_(options.access, context.memory),
-        connections_(context.memory.keep_each<wire::NatsUsage>(options.access.member_names())),
+        varz_(context.memory.keep_each<wire::NatsVarz>(options.access.member_names())),
         servers_(context.memory.keep_each<std::optional<Server>>(options.access.member_names())) {}
 
   /// Where the next answers go; null for follow-up requests, which do not list consumers.
@@ -86,8 +87,9 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
 
   ConnectionCheck::Attempt prepare_connection(const std::string& member) {
     return std::bind_front(&check_nats_connections, client_of(member).clone(), options_.path + "/varz",
-                           connections_.at(member));
+                           varz_.at(member));
   }
+  const wire::NatsVarz& varz_of(const std::string& member) const { return *varz_.at(member); }
 
   std::map<std::string, std::string> members_by_name() const {
     std::map<std::string, std::string> out;
@@ -159,10 +161,13 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
     if (!state) co_return std::unexpected(state.error());
     auto& server = *servers_.at(member.name());
     if (!server || server->id != state->value.server_id) {
-      const auto name = co_await member.get(options_.path + "/varz", &wire::parse_nats_name, deadline);
-      if (!name) co_return std::unexpected(name.error());
-      server = Server{
-          state->value.server_id, name->value, state->value.meta ? state->value.domain : member.name(), {}};
+      const auto varz = co_await member.get(options_.path + "/varz", &wire::parse_nats_varz, deadline);
+      if (!varz) co_return std::unexpected(varz.error());
+      *varz_.at(member.name()) = varz->value;
+      server = Server{state->value.server_id,
+                      varz->value.name,
+                      state->value.meta ? state->value.domain : member.name(),
+                      {}};
     }
     ServerAnswer answer{member.name(), state->times, {server->name, std::move(state->value)}};
     answer.state.with_consumers = with_consumers;
@@ -245,7 +250,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
                 answer.member));
       facts.processes.push_back(
           {.member = answer.member, .asked = answer.times, .run = answer.state.jetstream.server_id});
-      const auto& connections = *connections_.at(answer.member);
+      const auto& connections = varz_of(answer.member).connections;
       add_headroom(facts, answer.member, "connections", connections.used, connections.limit);
       add_nats_alarms(answer, !too_large_.contains(answer.member), facts);
       if (answer.state.jetstream.meta) add_groups(answer, facts);
@@ -475,7 +480,7 @@ class NatsServers final : public MemberProbe<HttpMember, NatsState> {
   async::WorkerPool* pool_;
   NatsOptions options_;
   SameServer same_;
-  ProbeMemory::ByMember<wire::NatsUsage> connections_;  ///< at the last connection check
+  ProbeMemory::ByMember<wire::NatsVarz> varz_;  ///< at first contact, or at the last connection check
   Balancers balancers_;
   NatsRoundTrips round_trips_;
   NatsRound* round_ = nullptr;
@@ -496,6 +501,7 @@ class Nats final : public Probe {
         write_check_(context, options.write_check.enabled),
         connection_check_(
             context, options.access.tls.enabled ? ConnectionCheck::pace(/*is_costly=*/true) : kNatsVarzPace),
+        port_check_(context, options.access),
         client_tls_(std::move(client_tls)),
         login_(options.write_check.login),
         check_stream_(context.memory.keep<NatsCheckStream>()),
@@ -526,8 +532,7 @@ class Nats final : public Probe {
       use_member_names(facts->requirements, servers_.members_by_name());
     if (whole && facts && write_check_.is_enabled()) co_await remember_stream(*facts);
     if (whole && facts) co_await check_writes(*facts, deadline);
-    const ConnectionCheck::Prepare prepare = std::bind_front(&NatsServers::prepare_connection, &servers_);
-    if (whole && facts) co_await connection_check_.run(prepare, *facts, deadline);
+    if (whole && facts) co_await check_connections(*facts, deadline);
     if (whole) in_round_ = false;
     co_return facts;
   }
@@ -562,10 +567,20 @@ class Nats final : public Probe {
     check_stream_->excuse_own_failure(into);
   }
 
+  Task<void> check_connections(Facts& into, SteadyTime deadline) {
+    for (const auto& server : into.responded)
+      port_check_.observe(server.member, servers_.varz_of(server.member));
+    // First, because a refusal makes a later check repeat in each round, and a full server logs each attempt.
+    co_await port_check_.check(into, deadline);
+    const ConnectionCheck::Prepare prepare = std::bind_front(&NatsServers::prepare_connection, &servers_);
+    co_await connection_check_.run(prepare, into, deadline);
+  }
+
   NatsServers servers_;
   std::shared_ptr<NatsListing> listing_;
   WriteCheck write_check_;
   ConnectionCheck connection_check_;
+  NatsClientPorts port_check_;
   std::shared_ptr<net::TlsContext> client_tls_;
   Login login_;
   std::shared_ptr<NatsCheckStream> check_stream_;
@@ -626,9 +641,8 @@ const ProbeKind kNats{
     .system = "nats",
     .summary = "NATS JetStream 2.9 and later, through the monitoring port",
     .asks =
-        "GET /jsz, /raftz, /routez and /varz on every server. No permissions are required. The write check "
-        "publishes "
-        "one message on the client port.",
+        "GET /jsz, /raftz, /routez and /varz on every server, and a connection to its client port without a "
+        "login. No permissions are required. The write check publishes one message on the client port.",
     .metrics = kNatsFamilies,
     .read = read_nats,
     .programs = kNatsPrograms,

@@ -1,15 +1,14 @@
 #include "probes/systems/nats/nats_write_check.hpp"
 
 #include <algorithm>
-#include <array>
 #include <set>
 #include <utility>
 
 #include "daemon/core/base/masking.hpp"
 #include "daemon/core/base/random.hpp"
 #include "daemon/core/model/warnings.hpp"
-#include "daemon/core/net/starttls.hpp"
 #include "probes/common/service/write_check.hpp"
+#include "probes/systems/nats/nats_client_port.hpp"
 
 namespace qw::probes {
 namespace {
@@ -17,8 +16,6 @@ namespace {
 constexpr const char* kNatsStreamMissing =
     "no responding server has the check's stream: run the write check's setup from the NATS page of the "
     "manual";
-/// A server with `handshake_first: true` sends no greeting, and waits 2 s for the handshake.
-constexpr Nanoseconds kNatsGreetingWait = std::chrono::milliseconds(700);
 
 /// The sum of the last sequences of the replicated streams. Unknown if any stream has no responding leader.
 std::optional<std::uint64_t> count_stored_messages(std::span<const Answer<NatsState>> answers) {
@@ -101,42 +98,11 @@ NatsWriter::NatsWriter(Connector connector, std::shared_ptr<net::TlsContext> tls
       check_stream_(std::move(check_stream)),
       inbox_("_INBOX.quorumwatch." + random_name()) {}
 
-Task<Result<wire::NatsOperation>> NatsWriter::receive(SteadyTime deadline) {
-  std::array<char, 1024> block{};
-  while (true) {
-    auto operation = wire::read_nats_operation(input_);
-    if (!operation) co_return std::unexpected(operation.error());
-    if (auto& complete = *operation) {
-      input_.erase(0, complete->bytes);
-      co_return std::move(*complete);
-    }
-    const auto count = co_await stream_->read_some(block, deadline);
-    if (!count) co_return std::unexpected(count.error());
-    input_.append(block.data(), *count);
-  }
-}
-
 Task<Result<wire::NatsOperation>> NatsWriter::open(SteadyTime deadline) {
   auto stream = co_await connector_.connect(deadline);
   if (!stream) co_return std::unexpected(stream.error());
   stream_ = std::move(*stream);
-  input_.clear();
-
-  // A read would close the connection at its deadline, so the socket is polled.
-  const SteadyTime until = std::chrono::steady_clock::now() + kNatsGreetingWait;
-  while (tls_ && stream_->quiet() && std::chrono::steady_clock::now() < until) {
-    const bool slept =
-        co_await async::sleep_until(std::chrono::steady_clock::now() + std::chrono::milliseconds(10));
-    if (!slept) co_return fail(ErrorKind::canceled, "canceled");
-  }
-  Result<wire::NatsOperation> greeting = wire::NatsOperation();
-  if (!tls_ || !stream_->quiet()) greeting = co_await receive(deadline);
-  if (!tls_ || !greeting || greeting->kind == wire::NatsOperation::Kind::error) co_return greeting;
-
-  // Nothing that arrived in plain text may count as a reply.
-  input_.clear();
-  const auto secured = co_await net::start_tls(*stream_, tls_, connector_.address().host, deadline);
-  if (!secured) co_return std::unexpected(secured.error());
+  auto greeting = co_await open_nats_session(*stream_, input_, tls_, connector_.address().host, deadline);
   co_return greeting;
 }
 
@@ -154,7 +120,7 @@ Task<Result<wire::NatsOperation>> NatsWriter::publish(SteadyTime deadline) {
   auto written = co_await stream_->write(request.reveal(), deadline);
   constexpr int kMaxOperations = 1000;
   for (int i = 0; written && i < kMaxOperations; ++i) {
-    auto reply = co_await receive(deadline);
+    auto reply = co_await receive_nats_operation(*stream_, input_, deadline);
     if (!reply ||
         (reply->kind != Kind::ping && reply->kind != Kind::other && reply->kind != Kind::tls_required))
       co_return reply;

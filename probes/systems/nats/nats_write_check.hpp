@@ -52,7 +52,6 @@ class NatsWriter {
   /// Returns the server's greeting.
   Task<Result<wire::NatsOperation>> open(SteadyTime deadline);
   Task<Result<wire::NatsOperation>> publish(SteadyTime deadline);
-  Task<Result<wire::NatsOperation>> receive(SteadyTime deadline);
   CheckResult result_of(const wire::NatsOperation& reply);
 
   Connector connector_;

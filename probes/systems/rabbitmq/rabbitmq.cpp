@@ -14,6 +14,7 @@
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/periodic_evidence.hpp"
 #include "probes/common/service/write_check.hpp"
+#include "probes/systems/rabbitmq/rabbitmq_client_ports.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_limits.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_queues.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_service.hpp"
@@ -60,6 +61,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
         waiting_(context.memory.keep_each<RabbitmqWait>(options.access.member_names())),
         queues_(context.memory.keep<RabbitmqQueues>("", context, options.filter, options.queues)),
         vhosts_(context.clock),
+        client_ports_(context, options.access),
         write_check_(context, options.write_check),
         check_queue_(context.memory.keep<RabbitmqCheckQueue>(options.write_vhost, options.write_vhost)) {
     // Nodes detect a lost peer within net_ticktime, which is one minute.
@@ -313,6 +315,18 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
     };
     co_await write_check_.run(std::move(route), connect, into, deadline);
     if (!answers.empty()) co_await check_limits(answers.front(), into, deadline);
+    co_await check_client_ports(answers, into, deadline);
+  }
+
+  Task<void> check_client_ports(std::span<const NodeAnswer> answers, Facts& into, SteadyTime deadline) {
+    std::map<std::string, std::string> nodes;
+    for (const auto& answer : answers) {
+      if (!lacks_overview(answer)) nodes.emplace(answer.member, answer.state.self);
+    }
+    if (!answers.empty() && !answers.front().state.lacks_view)
+      co_await client_ports_.refresh(client_of(answers.front()), std::move(nodes), clock().steady(),
+                                     half_way(deadline));
+    co_await client_ports_.check(into, deadline);
   }
 
   Task<void> check_limits(const NodeAnswer& node, Facts& into, SteadyTime deadline) {
@@ -335,6 +349,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
   ProbeMemory::ByMember<RabbitmqWait> waiting_;
   std::shared_ptr<RabbitmqQueues> queues_;
   PeriodicEvidence vhosts_;
+  RabbitmqClientPorts client_ports_;
   RabbitmqLimits limits_;
   WriteCheck write_check_;
   std::shared_ptr<RabbitmqCheckQueue> check_queue_;
@@ -399,7 +414,8 @@ const ProbeKind kRabbitmq{
         "GET /api/overview, /api/nodes and /api/health/checks/virtual-hosts on every node, and /api/whoami "
         "after a timeout; /api/queues, "
         "/api/vhosts, /api/vhost-limits, the connections of virtual hosts with a limit, /api/exchanges and "
-        "/api/bindings on one node. Requires the `monitoring` tag and, on each virtual host, permissions "
+        "/api/bindings on one node. Connects to each AMQP port without a login. Requires the `monitoring` "
+        "tag and, on each virtual host, permissions "
         "that match nothing. The write check publishes through /api/exchanges over a second connection "
         "(write permission on its exchange).",
     .metrics = kRabbitmqFamilies,

@@ -2,10 +2,12 @@
 #include <gtest/gtest.h>
 
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/ip/tcp.hpp>
 #include <functional>
 #include <string>
 #include <vector>
 
+#include "probes/common/service/client_port_check.hpp"
 #include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/periodic_evidence.hpp"
 #include "probes/common/service/read_check.hpp"
@@ -418,6 +420,90 @@ class NewConnections : public ServiceChecks {
   bool by_alias_ = false;
 };
 
+class ClientPorts : public ServiceChecks {
+ protected:
+  static constexpr std::uint16_t kMonitoringPort = 8222;
+
+  ClientPorts() {
+    for (const auto* host : {"127.0.0.1", "127.0.0.2", "127.0.0.3"}) {
+      access_.members.push_back({.host = host, .port = kMonitoringPort});
+      // The port stays bound for the whole test, so no other program can accept the connections.
+      auto& listener = listeners_.emplace_back(io_);
+      listener.open(asio::ip::tcp::v4());
+      listener.bind({asio::ip::make_address(host), 0});
+      ports_.push_back(listener.local_endpoint().port());
+    }
+    check_.emplace(context(), access_);
+  }
+  void listen_and_report(std::uint16_t monitoring_port = kMonitoringPort) {
+    for (auto& listener : listeners_) listener.listen();
+    report_ports(monitoring_port);
+  }
+  void report_ports(std::uint16_t monitoring_port = kMonitoringPort) {
+    for (std::size_t i = 0; i < ports_.size(); ++i)
+      check_->set_ports(access_.members[i].print(), {.client = ports_[i], .http = monitoring_port});
+  }
+  void stop_listening(std::size_t first, std::size_t count) {
+    for (auto i = first; i < first + count; ++i) ::shutdown(listeners_[i].native_handle(), SHUT_RDWR);
+  }
+  /// The refusals of the last round.
+  std::vector<ServiceResult> run_minutes(int minutes) {
+    Facts facts;
+    for (int round = 0; round < 12 * minutes; ++round) {
+      clock_.ahead += std::chrono::seconds(5);
+      facts = Facts();
+      for (const auto& member : access_.member_names()) facts.responded.push_back({member});
+      run(check_->run(facts, clock_.steady() + qw::test::kNoHang));
+    }
+    return facts.service;
+  }
+
+  Access access_;
+  std::vector<asio::ip::tcp::acceptor> listeners_;
+  std::vector<std::uint16_t> ports_;
+  std::optional<ClientPortCheck> check_;
+};
+
+TEST_F(ClientPorts, AClosedPortCountsOnlyIfItHasBeenOpen) {
+  report_ports();
+  EXPECT_TRUE(run_minutes(2).empty());
+  listen_and_report();
+  EXPECT_TRUE(run_minutes(10).empty());
+  stop_listening(0, 3);
+  const auto refusals = run_minutes(1);
+  ASSERT_EQ(refusals.size(), 3U);
+  EXPECT_THAT(refusals[0].reason, testing::HasSubstr("client port " + std::to_string(ports_[0])));
+}
+
+TEST_F(ClientPorts, AMinorityThatHasClosedItsPortIsShuttingDown) {
+  listen_and_report();
+  run_minutes(1);
+  stop_listening(0, 1);
+  EXPECT_TRUE(run_minutes(1).empty());
+  stop_listening(1, 1);
+  EXPECT_EQ(run_minutes(1).size(), 2U);
+}
+
+TEST_F(ClientPorts, AreNotCheckedBehindAMappedPort) {
+  listen_and_report(kMonitoringPort + 1);
+  run_minutes(1);
+  stop_listening(0, 3);
+  EXPECT_TRUE(run_minutes(1).empty());
+}
+
+TEST_F(ClientPorts, AFailureEndsIfTheServerNoLongerReportsThatPort) {
+  listen_and_report();
+  run_minutes(1);
+  const auto member = access_.members[0].print();
+  EXPECT_FALSE(check_->needs_ports(member));
+  stop_listening(0, 3);
+  EXPECT_EQ(run_minutes(1).size(), 3U);
+  EXPECT_TRUE(check_->needs_ports(member));
+  std::ranges::fill(ports_, 0);
+  report_ports();
+  EXPECT_TRUE(run_minutes(1).empty());
+}
+
 TEST_F(NewConnections, AreRareAtAnyInterval) {
   run_rounds(13, std::chrono::minutes(1));
   EXPECT_EQ(attempts_, 2);
@@ -433,6 +519,7 @@ TEST_F(NewConnections, ATimeoutIsConfirmedAndThenRetriedInEachRound) {
   const auto refusal = run_rounds(1).service.at(0);
   EXPECT_EQ(refusal.reason, "new connections fail: timed out");
   EXPECT_TRUE(refusal.essential);
+  EXPECT_TRUE(refusal.blocked);
   outcome_ = {};
   EXPECT_TRUE(run_rounds(1).service.empty());
 }

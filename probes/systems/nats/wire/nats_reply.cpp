@@ -210,15 +210,16 @@ std::unique_ptr<JsonStream<NatsJetStream>> stream_nats_jsz(NatsConsumerChoice ch
   return std::make_unique<NatsJszStream>(std::move(choice));
 }
 
-Result<std::string> parse_nats_name(std::string_view body) {
+Result<NatsVarz> parse_nats_varz(std::string_view body) {
   auto root = JsonReader::of(body);
   if (!root.has("server_name")) root.complain("server_name", "a name");
-  return root.finish(root.name("server_name"));
-}
-
-Result<NatsUsage> parse_nats_connections(std::string_view body) {
-  const auto root = JsonReader::of(body);
-  return root.finish(NatsUsage{or_zero(root, "connections"), or_zero(root, "max_connections")});
+  return root.finish(NatsVarz{.name = root.name("server_name"),
+                              .connections = {or_zero(root, "connections"), or_zero(root, "max_connections")},
+                              .client_port = or_zero(root, "port"),
+                              .http_port = or_zero(root, "http_port"),
+                              .https_port = or_zero(root, "https_port"),
+                              .requires_tls = root.flag("tls_required"),
+                              .requires_certificate = root.flag("tls_verify")});
 }
 
 Result<NatsRafts> parse_nats_raftz(std::string_view body) {

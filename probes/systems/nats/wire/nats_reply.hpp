@@ -103,10 +103,14 @@ struct NatsConsumerChoice {
 };
 /// As parse_nats_jsz(), for a page with many consumers.
 std::unique_ptr<JsonStream<NatsJetStream>> stream_nats_jsz(NatsConsumerChoice choice);
-/// Of /varz.
-Result<std::string> parse_nats_name(std::string_view body);
-/// The client connections in /varz, and max_connections.
-Result<NatsUsage> parse_nats_connections(std::string_view body);
+
+struct NatsVarz {
+  std::string name;
+  NatsUsage connections;
+  std::uint64_t client_port = 0, http_port = 0, https_port = 0;  ///< 0: none
+  bool requires_tls = false, requires_certificate = false;       ///< from clients
+};
+Result<NatsVarz> parse_nats_varz(std::string_view body);
 
 struct NatsRaft {
   bool leads = false, campaigns = false;

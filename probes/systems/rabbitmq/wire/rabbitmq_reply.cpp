@@ -90,6 +90,21 @@ Result<RabbitmqOverview> parse_rabbitmq_overview(std::string_view body) {
       .node = root.name("node"), .queues = root.if_inner("object_totals").if_count("queues").value_or(0)});
 }
 
+Result<std::map<std::string, RabbitmqListeners>> parse_rabbitmq_listeners(std::string_view body) {
+  auto root = JsonReader::of(body);
+  std::map<std::string, RabbitmqListeners> out;
+  for (auto& listener : root.list("listeners")) {
+    auto& ports = out[listener.name("node")];
+    const auto protocol = listener.text("protocol");
+    const auto port = listener.if_count("port").value_or(0);
+    if (protocol == "amqp") ports.amqp = port;
+    if (protocol == "amqp/ssl") ports.amqps = port;
+    if (protocol == "http") ports.http = port;
+    if (protocol == "https") ports.https = port;
+  }
+  return root.finish(std::move(out));
+}
+
 Result<std::map<std::string, std::uint64_t>> parse_rabbitmq_connection_limits(std::string_view body) {
   auto root = JsonReader::of(body);
   std::map<std::string, std::uint64_t> out;

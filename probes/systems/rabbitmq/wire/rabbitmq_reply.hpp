@@ -20,6 +20,13 @@ struct RabbitmqOverview {
 };
 Result<RabbitmqOverview> parse_rabbitmq_overview(std::string_view body);
 
+/// A port is 0 if the node has no such listener.
+struct RabbitmqListeners {
+  std::uint64_t amqp = 0, amqps = 0, http = 0, https = 0;
+};
+/// The listeners in /api/overview, by node.
+Result<std::map<std::string, RabbitmqListeners>> parse_rabbitmq_listeners(std::string_view body);
+
 struct RabbitmqNode {
   std::string name;
   bool running = false;
