@@ -8,6 +8,9 @@
 namespace qw::probes {
 namespace {
 
+/// A block is invisible until a connection has succeeded, so the first attempt does not wait for its turn.
+constexpr ConnectionCheck::Pace kClientPortPace{
+    .pause = std::chrono::seconds(30), .rounds = 6, .starts_early = true};
 constexpr Nanoseconds kClientPortsKept = std::chrono::minutes(10);
 /// A firewall may log each attempt to reach a port that is closed on purpose.
 constexpr Nanoseconds kClosedPortRetry = std::chrono::minutes(10);
@@ -18,7 +21,7 @@ ClientPortCheck::ClientPortCheck(const ProbeContext& context, const Access& acce
     : net_(&context.net),
       clock_(&context.clock),
       members_(context.memory.keep_each<Member>(access.member_names())),
-      check_(context, ConnectionCheck::pace(/*is_costly=*/false)) {
+      check_(context, kClientPortPace) {
   for (const auto& address : access.members) addresses_.emplace(address.print(), address);
 }
 

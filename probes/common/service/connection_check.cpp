@@ -85,7 +85,12 @@ Task<void> ConnectionCheck::run(Prepare prepare, Facts& into, SteadyTime deadlin
     member.has_connected = false;
     collect(member);
     ++member.rounds;
-    if (member.job || !(is_due(member, now) || full.contains(name))) continue;
+    const bool is_regular = is_due(member, now) || full.contains(name);
+    if (member.job || !(is_regular || (pace_.starts_early && !member.attempt))) continue;
+    if (is_regular) {
+      member.attempted = now;
+      member.rounds = 0;
+    }
     if (!member.attempt) member.attempt = prepare(name);
     start(member, now + std::max<Nanoseconds>(kConnectionTimeout, deadline - now));
   }
@@ -118,8 +123,6 @@ bool ConnectionCheck::is_due(const Member& member, SteadyTime now) const {
 }
 
 void ConnectionCheck::start(Member& member, SteadyTime deadline) {
-  member.attempted = clock_->steady();
-  member.rounds = 0;
   if (!member.attempt) return;
   auto task = measure(member.attempt(deadline), deadline, executor_, clock_, member.outcome);
   member.job = std::make_unique<BackgroundJob>(executor_, *clock_, "connection check", std::move(task));

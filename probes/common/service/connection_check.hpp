@@ -27,6 +27,7 @@ class ConnectionCheck {
   struct Pace {
     Nanoseconds pause;
     unsigned rounds;
+    bool starts_early = false;  ///< one more attempt follows the first contact
   };
   /// A connection is costly if it needs TLS or a password hash, or if the server logs it.
   static constexpr Pace pace(bool is_costly) {

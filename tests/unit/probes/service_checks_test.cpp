@@ -447,9 +447,10 @@ class ClientPorts : public ServiceChecks {
     for (auto i = first; i < first + count; ++i) ::shutdown(listeners_[i].native_handle(), SHUT_RDWR);
   }
   /// The refusals of the last round.
-  std::vector<ServiceResult> run_minutes(int minutes) {
+  std::vector<ServiceResult> run_minutes(int minutes) { return run_rounds(12 * minutes); }
+  std::vector<ServiceResult> run_rounds(int count) {
     Facts facts;
-    for (int round = 0; round < 12 * minutes; ++round) {
+    for (int round = 0; round < count; ++round) {
       clock_.ahead += std::chrono::seconds(5);
       facts = Facts();
       for (const auto& member : access_.member_names()) facts.responded.push_back({member});
@@ -473,6 +474,13 @@ TEST_F(ClientPorts, AClosedPortCountsOnlyIfItHasBeenOpen) {
   const auto refusals = run_minutes(1);
   ASSERT_EQ(refusals.size(), 3U);
   EXPECT_THAT(refusals[0].reason, testing::HasSubstr("client port " + std::to_string(ports_[0])));
+}
+
+TEST_F(ClientPorts, AreKnownToBeOpenAfterTwoRounds) {
+  listen_and_report();
+  run_rounds(2);
+  stop_listening(0, 3);
+  EXPECT_EQ(run_minutes(1).size(), 3U);
 }
 
 TEST_F(ClientPorts, AMinorityThatHasClosedItsPortIsShuttingDown) {
