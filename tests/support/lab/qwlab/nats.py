@@ -65,4 +65,13 @@ def up(keeper, options):
         keeper.wait(
             lambda address=address: ask.get(address, PORT, "/healthz", {}, context=context), f"{name} to be current"
         )
+    if len(names) > 1:
+        keeper.wait(lambda: _has_meta_leader(addresses.values(), context), "a meta leader with all its peers")
     return names
+
+
+def _has_meta_leader(addresses, context):
+    """/healthz can succeed earlier, while JetStream still drops requests without a reply."""
+    groups = [ask.get(address, PORT, "/jsz", {}, context=context).get("meta_cluster", {}) for address in addresses]
+    current = max(sum(peer["current"] for peer in group.get("replicas", [])) for group in groups)
+    return all(group.get("leader") for group in groups) and current >= len(groups) - 1
