@@ -3,6 +3,12 @@
 #include <set>
 
 namespace qw::probes {
+namespace {
+
+/// A primary replicates a PING even while its writes are paused. Every write command is longer.
+constexpr std::uint64_t kReplicatedPingBytes = 14;
+
+}  // namespace
 
 void RedisHistory::amend(std::span<RedisResponse> said) {
   for (const RedisResponse& one : said) {
@@ -23,7 +29,7 @@ void RedisHistory::amend(std::span<RedisResponse> said) {
     node->tenure = known.tenure;
     node->writes = known.writes;
     const auto fork = fork_from(known.replid);
-    if (!fork || !known.changes || known.unchanged_from > *fork) continue;
+    if (!fork || !known.changes || known.unchanged_from > *fork + kReplicatedPingBytes) continue;
     if (node->info.repl_offset && *node->info.repl_offset > *fork) node->data_until = *fork;
   }
 }

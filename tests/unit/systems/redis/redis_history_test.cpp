@@ -46,6 +46,17 @@ TEST(RedisHistory, DistinguishesSentinelHellosFromWrites) {
   EXPECT_FALSE(amended(history, {leader("old", "a", 700, 8)}).data_until) << "and that stays so";
 }
 
+TEST(RedisHistory, APingAfterTheLastReplicatedWriteIsNoData) {
+  const auto data_until = [](std::uint64_t bytes_after_fork) {
+    RedisHistory history;
+    amended(history, {leader("old", "a", 100, 7)});
+    return amended(history, {leader("old", "a", 500 + bytes_after_fork, 12), promoted("new", "b", "a", 501)})
+        .data_until;
+  };
+  EXPECT_EQ(data_until(std::string_view("*1\r\n$4\r\nPING\r\n").size()), 500U);
+  EXPECT_FALSE(data_until(std::string_view("*1\r\n$7\r\nFLUSHDB\r\n").size())) << "the shortest write";
+}
+
 TEST(RedisHistory, DoesNotTakeTheWriteCheckForAClient) {
   const auto checked = [](std::uint64_t offset, std::uint64_t changes) {
     RedisResponse response = leader("old", "a", offset, changes);
