@@ -54,7 +54,12 @@ fi
 %postun
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload || true
-  [ "$1" -eq 0 ] || systemctl try-restart quorumwatch.service || true
+fi
+
+%posttrans
+%(sed -n '/^check_configuration/,/^. >&2$/p' %{qw_deploy}/debian/postinst)
+if [ -d /run/systemd/system ] && systemctl --quiet is-active quorumwatch.service && check_configuration; then
+  systemctl try-restart quorumwatch.service || true
 fi
 
 %files
