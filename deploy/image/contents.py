@@ -34,7 +34,7 @@ def own_files(program: str) -> dict[str, tree.Entry]:
     }
     for rules in (CHECKOUT / "dashboards/alerts").glob("*.rules.yml"):
         entries["usr/share/quorumwatch/rules/" + rules.name] = tree.file(rules.read_bytes())
-        # One link per file: the chart mounts its own rules over this directory, which therefore cannot be a link.
+        # One link per file: users can mount their own rules over this directory, which therefore cannot be a link.
         entries["etc/quorumwatch/rules/" + rules.name] = tree.link("../../../usr/share/quorumwatch/rules/" + rules.name)
     return tree.with_folders(entries)
 

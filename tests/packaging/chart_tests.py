@@ -72,9 +72,10 @@ class Chart(unittest.TestCase):
 
         expected = [rule for rule in render()[0] if rule.get("alert") != "QuorumwatchClockUnproved"]
         (lag,) = [rule for rule in expected if rule.get("alert") == "QuorumwatchReplicationLag"]
+        # The label `fault` of a warning would put the page into the group of the warnings.
         lag.update({"for": "5m", "labels": {"severity": "critical", "tier": "1"}})
         given = ["--set-json", "config.rules.overrides=" + json.dumps(overrides)]
-        self.assertEqual((expected, {"files": ["/etc/quorumwatch/rules/*.rules.yml"], "overrides": overrides}), render(*given))
+        self.assertEqual((expected, {"overrides": overrides}), render(*given))
         self.assertEqual((expected, {"builtin": False}), render(*given, "--set", "rules.enabled=false"))
         self.assertEqual({"builtin": True}, render("--set", "config.rules.builtin=true")[1])
         without_prefix = {name.removeprefix("Quorumwatch"): override for name, override in overrides.items()}
@@ -143,26 +144,23 @@ class Chart(unittest.TestCase):
         self.assertEqual(0, done.returncode, done.stderr)
         return r.objects(done.stdout)
 
-    def test_causes_are_explained_unless_the_values_decide(self):
-        for values, expected in (((), True), (("config.causes.explain=false",), False)):
-            self.assertEqual({"explain": expected}, yaml.safe_load(r.configuration(self.rendered(*values)))["causes"])
-
     def test_links_follow_the_way_to_the_pods(self):
-        ingress = ("ingress.enabled=true", "ingress.host=watch.example")
+        ingress = ("ingress.enabled=true", "ingress.host=watch.example", "ingress.allowWithoutPassword=true")
         for values, url in (((), "http://127.0.0.1:10979"), (("port=9000", "web.scheme=HTTPS"), "https://127.0.0.1:9000"),
                             (("hostNetwork=true",), None), (ingress, "http://watch.example"),
                             ((*ingress, "hostNetwork=true", "ingress.tlsSecret=tls"), "https://watch.example"),
                             ((*ingress, "config.rules.external_url=https://own.example/q/"), "https://own.example/q/")):
             with self.subTest(values):
                 documents = self.rendered("prometheusRule.enabled=true", *values)
-                self.assertEqual(url, yaml.safe_load(r.configuration(documents))["rules"].get("external_url"))
+                self.assertEqual(url, yaml.safe_load(r.configuration(documents)).get("rules", {}).get("external_url"))
                 links = {rule["annotations"]["runbook_url"].partition("/runbooks/")[0] for one in r.of_kind(documents, "PrometheusRule")
                          for group in one["spec"]["groups"] for rule in group["rules"] if "alert" in rule}
                 self.assertEqual({(url or "http://quorumwatch:10979").rstrip("/")}, links)
 
     def test_the_ingress_leads_to_the_ready_pods(self):
         self.assertIn("ingress.host is required", r.helm("default", "--set", "ingress.enabled=true").stderr)
-        documents = self.rendered("ingress.enabled=true", "ingress.host=watch.example", "ingress.tlsSecret=tls", "port=9000")
+        documents = self.rendered("ingress.enabled=true", "ingress.host=watch.example", "ingress.tlsSecret=tls", "port=9000",
+                                  "ingress.allowWithoutPassword=true")
         (ingress,) = r.of_kind(documents, "Ingress")
         self.assertEqual([{"hosts": ["watch.example"], "secretName": "tls"}], ingress["spec"]["tls"])
         backend = ingress["spec"]["rules"][0]["http"]["paths"][0]["backend"]["service"]
@@ -194,10 +192,9 @@ class Chart(unittest.TestCase):
             self.assertNotIn("initContainers", spec)
             self.assertIn({"name": "state", "hostPath": {"path": "/data", "type": "Directory"}}, spec["volumes"])
 
-    def test_renders_without_the_values_that_are_newer_than_0_2_0(self):
+    def test_renders_without_the_values_that_are_newer_than_0_7_0(self):
         """`helm upgrade --reuse-values` takes the defaults of the installed chart."""
-        documents = self.rendered("check=null", "ingress=null", "hostDisks=null", "startupProbe=null", "state.setOwner=null", "state.hostPath=/data")
-        self.assertEqual((1, 1), (len(r.of_kind(documents, "Job")), len(r.pod_spec(documents)["initContainers"])))
+        self.assertEqual(self.rendered(), self.rendered("ingress.allowWithoutPassword=null", "networkPolicy.prometheusNamespace=null"))
 
     def test_the_operators_examples_mount_only_the_ca_certificates(self):
         recipes = {block.info.split()[-1]: block.text for block in blocks.of(os.path.join(r.ROOT, "docs/discovery.md"), "docs/discovery.md")}

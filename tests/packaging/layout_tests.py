@@ -61,7 +61,7 @@ class Layout(unittest.TestCase):
     def test_the_nodes_cannot_feed_the_replicas_dead_mans_switch(self):
         self.assertEqual([False, None], [config["alerting"].get("watchdog") for config in configs(render())])
         nodes, replicas = configs(render("config.alerting.watchdog=true"))
-        mark, host_warning = nodes["alerting"]["relabel"]
+        host_warning, mark = nodes["alerting"]["relabel"]
         self.assertEqual([host_warning], replicas["alerting"]["relabel"])
         route = [
             "amtool",
@@ -79,9 +79,7 @@ class Layout(unittest.TestCase):
     def test_with_the_guides_values_prometheus_only_watches_the_daemons(self):
         values = yaml.safe_load(printed("stack-values.yaml"))
         values["clusters"] = {"config": {"targets": [{"system": "redis", "name": "cache", "members": ["cache:6379"]}]}}
-        done = r.helm("default", *(f"--set-json={key}={json.dumps(value)}" for key, value in values.items()))
-        self.assertEqual(0, done.returncode, done.stderr)
-        documents = r.objects(done.stdout)
+        documents = r.with_values(values)
         (rule,) = r.of_kind(documents, "PrometheusRule")
         self.assertEqual(["quorumwatch-scrapes"], [group["name"] for group in rule["spec"]["groups"]])
         self.assertEqual(2, len(r.of_kind(documents, "PodMonitor")))
@@ -94,8 +92,8 @@ class Layout(unittest.TestCase):
             "prometheusRule.enabled=true",
             "config.rules.overrides.LinkFault.labels.severity=critical",
             "config.metrics=all",
-            "config.causes.explain=true",
-            "clusters.config.causes.explain=false",
+            "config.defaults.interval=7s",
+            "clusters.config.defaults.interval=9s",
         )
         severities = {
             rule["alert"]: rule["labels"]["severity"]
@@ -108,9 +106,9 @@ class Layout(unittest.TestCase):
             ("critical", "warning"), (severities["QuorumwatchLinkFault"], severities["QuorumwatchHostPartitioned"])
         )
         nodes, replicas = configs(documents)
-        self.assertNotIn("QuorumwatchLinkFault", replicas["rules"]["overrides"])
+        self.assertEqual(["LinkFault"], list(replicas["rules"]["overrides"]))
         self.assertEqual(
-            ("all", True, False), (nodes["metrics"], nodes["causes"]["explain"], replicas["causes"]["explain"])
+            ("all", "7s", "9s"), (nodes["metrics"], nodes["defaults"]["interval"], replicas["defaults"]["interval"])
         )
 
     def test_a_second_release_uses_the_daemons_of_the_first(self):

@@ -13,10 +13,10 @@ image:
 nameOverride: ""
 fullnameOverride: ""
 
-# The daemon's configuration (docs/configuration.md). The mesh and rules values below add to it, and causes.explain defaults to true.
-# Set alerting.group_label to fault for the grouping of docs/production.md. That repeats the firing alerts once, so it is not a default.
+# The daemon's configuration (docs/configuration.md). The mesh and rules values below add to it.
 # rules.external_url, the base of the links in alerts, defaults to the Ingress, or else to the address of `kubectl port-forward`, or
-# with hostNetwork to the node's host name. The Pod on every node probes these targets, so put databases in `clusters`.
+# with hostNetwork to the node's host name.
+# Put databases in `clusters`. Here, they default to `placement: one_node`, unless their address is on loopback or is a Unix socket.
 # The chart lists all Pods in placement.peers, so that they share alert state, incidents and observations. If the web server uses TLS or
 # authentication, they also need tls, username and password_file in `placement`.
 config:
@@ -31,8 +31,7 @@ config:
   #   - url: http://alertmanager-1.alertmanager-operated.monitoring.svc:9093
 
 # The StatefulSet that probes your clusters. It exists if it has targets, and then serves the status page and the links in alerts.
-# Some defaults of `config` then change: each daemon labels its alerts with `daemon`; HostPartitioned, LinkFault and HeavyPacketLoss
-# are warnings; and the DaemonSet has `metrics: essential` and sends no watchdog.
+# The DaemonSet then has `metrics: essential` and sends no watchdog. A replica's label `daemon` is the name of its Pod.
 clusters:
   # The replicas' configuration. It inherits the `config` above, except for targets, target_files, reflector and metrics.
   config:
@@ -87,13 +86,10 @@ mesh:
   # Additional keys for the target; see `system: nodes` in the configuration reference.
   target: {}
 
-# Loads the shipped rules in every daemon. Put other `rules` keys in `config`. With podMonitor and prometheusRule, Prometheus
-# evaluates the rules too. The chart then sets rules.scrape_labels to the PodMonitor's labels (job, namespace, pod, container,
-# endpoint, instance, node), so that Alertmanager deduplicates the alerts. Also add the external labels of Prometheus, for example
-# config.alerting.external_labels: {prometheus: NAMESPACE/NAME}. With `clusters`, copy alerting.relabel from the replicas' ConfigMap
-# to Prometheus's additionalAlertRelabelConfigs.
+# The daemons' built-in rules. Put other `rules` keys in `config`. To add your own rule files, mount them with extraVolumes and
+# extraVolumeMounts, and list them in config.rules.files.
 rules:
-  # If false, the daemons evaluate neither the shipped files nor their built-in copy.
+  # If false, the daemons evaluate only config.rules.files.
   enabled: true
   # Prefix of the alert name in runbook_url, for the daemons and the PrometheusRules. Defaults to the daemon's /runbooks.
   runbookUrl: ""
@@ -115,14 +111,16 @@ web:
   # Set to true if a password is required. The kubelet's probes then only check that the port is open.
   password: false
 
-# Publishes the status page and the API through the Service NAME-web. They have no authentication unless web.configSecret or the
-# Ingress controller adds it. With `clusters`, or if networkPolicy.httpFrom is set, add the controller to networkPolicy.httpFrom.
+# Publishes the status page and the API through the Service NAME-web. It needs web.password or allowWithoutPassword.
+# With `clusters`, or if networkPolicy.httpFrom is set, add the controller to networkPolicy.httpFrom.
 ingress:
   enabled: false
   host: ""
   className: ""
   # A Secret with the certificate for the host. The links in alerts then use https.
   tlsSecret: ""
+  # Set to true if the Ingress controller or a client certificate authenticates users, or if everyone may read the pages.
+  allowWithoutPassword: false
   annotations: {}
 
 # Secrets to mount in all Pods as /etc/quorumwatch/secrets/NAME/KEY, for the *_file keys in the configuration.
@@ -207,9 +205,10 @@ podMonitor:
   endpoint: {}
 prometheusRule:
   enabled: false
-  # Recommended: the daemons send their alerts, and Prometheus only reports daemons that it cannot scrape. If this is false, Prometheus
-  # sends all alerts, so set config.alerting.mode to shadow (docs/production.md).
-  scrapesOnly: false
+  # Each alert needs one sender. By default, Prometheus only reports daemons that it cannot scrape, and gets all rules only if the
+  # daemons do not send: without Alertmanagers, with rules.enabled=false, or with config.alerting.mode=shadow (docs/production.md).
+  # true or false overrides that choice. With all rules and podMonitor, the chart sets rules.scrape_labels to the PodMonitor's labels.
+  scrapesOnly: null
   labels: {}
   # Defaults to the release namespace.
   namespace: ""
@@ -223,9 +222,12 @@ dashboards:
 
 networkPolicy:
   enabled: true
-  # NetworkPolicy peers that can reach the HTTP port. If empty, all can reach the DaemonSet, and only this namespace can reach the
-  # replicas. The release's own Pods always can.
+  # NetworkPolicy peers that can reach the HTTP port. The release's own Pods always can, and this namespace can reach the replicas.
+  # If empty, this namespace and Prometheus can reach the DaemonSet, or everyone if the Ingress leads to it.
   httpFrom: []
+  # With podMonitor, Prometheus can reach both workloads. It is any Pod whose label app.kubernetes.io/name is prometheus or
+  # prometheus-agent. Set this to admit such Pods from one namespace only. Add other scrapers to httpFrom.
+  prometheusNamespace: ""
   # NetworkPolicy peers that can reach both ports of the DaemonSet: the replicas of other releases (clusters.nodesService).
   replicasFrom: []
   # null allows all egress. A list of egress rules allows only those destinations, DNS and the release's own Pods.

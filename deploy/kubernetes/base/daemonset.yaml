@@ -38,8 +38,9 @@ spec:
             - --storage.path=/var/lib/quorumwatch
             - --log.level=info
             - --log.format=logfmt
+            - --web.disable-reload
           env:
-            # The daemon names its machine after QUORUMWATCH_NODE. rules.scrape_labels can use all four (../overlays/operator).
+            # The daemon names itself and its machine after QUORUMWATCH_NODE. rules.scrape_labels can use all four.
             - {name: QUORUMWATCH_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: QUORUMWATCH_NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
             - {name: QUORUMWATCH_POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
@@ -75,13 +76,10 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: config, mountPath: /etc/quorumwatch/config, readOnly: true}
-            - {name: rules, mountPath: /etc/quorumwatch/rules, readOnly: true}
             - {name: state, mountPath: /var/lib/quorumwatch}
       volumes:
         - name: config
           configMap: {name: quorumwatch}
-        - name: rules
-          configMap: {name: quorumwatch-rules}
         - name: state
           emptyDir: {sizeLimit: 256Mi}
       nodeSelector: {kubernetes.io/os: linux}

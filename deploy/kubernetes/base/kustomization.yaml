@@ -1,4 +1,4 @@
-# The daemon on every node, with the shipped rules. Needs nothing but Kubernetes 1.25. overlays/ shows what is put on top.
+# The daemon on every node. Needs nothing but Kubernetes 1.25. overlays/ shows what is put on top.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: quorumwatch
@@ -10,8 +10,6 @@ resources:
   - service.yaml
   - networkpolicy.yaml
   - daemonset.yaml
-  # A ConfigMap with the rule files themselves.
-  - ../../../dashboards/alerts
 # With a hash in its name: a change replaces the Pods, one after the other.
 configMapGenerator:
   - name: quorumwatch

@@ -1,6 +1,7 @@
 """Renders of the chart and of the Kustomize overlays, as lists of objects."""
 import copy
 import functools
+import json
 import os
 import re
 import subprocess
@@ -54,6 +55,19 @@ def values_file(values):
 def helm(values, *more, chart=CHART, namespace=NAMESPACE):
     return run([tool("helm"), "template", RELEASE, chart, "--namespace", namespace, "--kube-version", KUBERNETES,
                 *values_file(values), *more])
+
+
+def with_values(values):
+    """The chart's objects for these values."""
+    done = helm("default", *(f"--set-json={key}={json.dumps(value)}" for key, value in _leaves(values)))
+    if done.returncode != 0:
+        raise AssertionError(done.stderr)
+    return ordered(objects(done.stdout))
+
+
+def _leaves(values, prefix=""):
+    for key, value in values.items():
+        yield from _leaves(value, f"{prefix}{key}.") if isinstance(value, dict) else [(prefix + key, value)]
 
 
 def objects(text):
@@ -148,15 +162,12 @@ def normalised(documents):
         if one["kind"] == "ConfigMap" and "-dashboard-" in name:
             continue
         if one["kind"] == "PrometheusRule":
-            if not name.endswith("-leadership"):
+            if not name.endswith("-scrapes"):
                 continue
-            one["spec"] = "<dashboards/alerts/leadership.rules.yml>"
-        if one["kind"] == "ConfigMap" and any(key.endswith(".rules.yml") for key in one["data"]):
-            one["data"] = "<dashboards/alerts/*.rules.yml>"
+            one["spec"] = "<dashboards/alerts/scrapes.rules.yml>"
         out.append(one)
     text = yaml.dump_all(out, Dumper=_Readable, sort_keys=True, width=150)
     # Only the current version is replaced, so a stale one differs from the golden files.
     text = re.sub(rf"(version: |quorumwatch[:-]){re.escape(VERSION)}$", r"\1VERSION", text, flags=re.MULTILINE)
-    # The hashes of Kustomize's names, and of Helm's annotation.
-    text = re.sub(r"\b(quorumwatch(?:-clusters)?(?:-rules)?)-[a-z0-9]{10}$", r"\1-HASH", text, flags=re.MULTILINE)
-    return re.sub(r"(checksum/rules:) [0-9a-f]{64}$", r"\1 HASH", text, flags=re.MULTILINE)
+    # The hashes in the names of ConfigMaps.
+    return re.sub(r"\b(quorumwatch(?:-clusters)?)-[a-z0-9]{10}$", r"\1-HASH", text, flags=re.MULTILINE)

@@ -63,6 +63,9 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- define "quorumwatch.config" -}}
 {{- $config := deepCopy .Values.config -}}
 {{- $targets := $config.targets | default list -}}
+{{- range $targets -}}
+{{- if and (not $.isClusters) (include "quorumwatch.isSharedCluster" .) }}{{ $_ := set . "placement" (.placement | default "one_node") }}{{ end -}}
+{{- end -}}
 {{- if .Values.mesh.enabled -}}
 {{- $service := printf "_stamp._udp.%s.svc.%s" (include "quorumwatch.nodesService" .root) .Values.mesh.clusterDomain -}}
 {{- $mesh := dict "system" "nodes" "name" "mesh" "members" (list $service) -}}
@@ -78,25 +81,63 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- /* The Pods copy each other's alert state, look up each other's incidents, and share the targets with `placement`. */ -}}
 {{- $pages := printf "_http-metrics._tcp.%s.%s.svc.%s" (include "quorumwatch.fullname" .) .Release.Namespace .Values.mesh.clusterDomain -}}
 {{- $_ := set $config "placement" (mustMergeOverwrite (dict "peers" (list $pages)) ($config.placement | default dict)) -}}
-{{- if not (hasKey ($config.causes | default dict) "explain") -}}
-{{- $_ := set $config "causes" (set ($config.causes | default dict) "explain" true) -}}
-{{- end -}}
 {{- include "quorumwatch.checkOverrides" . -}}
-{{- $own := $config.rules | default dict -}}
-{{- with include "quorumwatch.externalUrl" . }}{{ $_ := set $own "external_url" . }}{{ $_ := set $config "rules" $own }}{{ end -}}
-{{- if .Values.rules.enabled -}}
-{{- /* The mounted files are the built-in rules with rules.runbookUrl applied. Loading both would duplicate every alert. */ -}}
-{{- $rules := hasKey $own "builtin" | ternary dict (dict "files" (list "/etc/quorumwatch/rules/*.rules.yml")) -}}
-{{- if and .Values.podMonitor.enabled .Values.prometheusRule.enabled (not .Values.prometheusRule.scrapesOnly) -}}
-{{- $_ := set $rules "scrape_labels" (include "quorumwatch.scrapeLabels" . | fromYaml) -}}
-{{- end -}}
-{{- $_ := set $config "rules" (mustMergeOverwrite $rules $own) -}}
-{{- else if not (or $own.files $own.builtin) -}}
-{{- /* The daemon has no rules, so overrides apply only to the PrometheusRules. */ -}}
-{{- $_ := set $config "rules" (set (omit $own "overrides") "builtin" false) -}}
-{{- end -}}
+{{- with include "quorumwatch.rulesConfig" . | fromYaml }}{{ $_ := set $config "rules" . }}{{ else }}{{ $_ := unset $config "rules" }}{{ end -}}
+{{- $_ := set $config "alerting" (include "quorumwatch.alertingConfig" . | fromYaml) -}}
 {{- $_ := set $config "targets" $targets -}}
 {{- toYaml $config -}}
+{{- end -}}
+
+{{/* Whether a target is the same cluster from every node, unlike a server on loopback or on a Unix socket. Call with the target. */}}
+{{- define "quorumwatch.isSharedCluster" -}}
+{{- $isLocal := pick . "members" "bootstrap" | toJson | regexMatch `["/](localhost\b|127\.|\[?::1\b)|"(unix:)?/` -}}
+{{- if not (or $isLocal (has .system (list "host" "nodes" "clocks" "dns" "multipath" "pacemaker"))) }}true{{ end -}}
+{{- end -}}
+
+{{/* The daemon's `rules` section. */}}
+{{- define "quorumwatch.rulesConfig" -}}
+{{- $own := deepCopy (.Values.config.rules | default dict) -}}
+{{- $rules := dict -}}
+{{- with include "quorumwatch.externalUrl" . }}{{ $_ := set $own "external_url" . }}{{ end -}}
+{{- if .Values.rules.enabled -}}
+{{- with .Values.rules.runbookUrl }}{{ $_ := set $rules "runbook_url" . }}{{ end -}}
+{{- if and .Values.podMonitor.enabled (include "quorumwatch.prometheusSends" .root) -}}
+{{- $_ := set $rules "scrape_labels" (include "quorumwatch.scrapeLabels" . | fromYaml) -}}
+{{- end -}}
+{{- else -}}
+{{- $_ := set $rules "builtin" false -}}
+{{- /* If the daemon has no rules, overrides apply only to the PrometheusRules. */ -}}
+{{- if not (or $own.files $own.builtin) }}{{ $_ := unset $own "overrides" }}{{ end -}}
+{{- end -}}
+{{- mustMergeOverwrite $rules $own | toYaml -}}
+{{- end -}}
+
+{{/* The daemon's `alerting` section. */}}
+{{- define "quorumwatch.alertingConfig" -}}
+{{- $alerting := deepCopy (.Values.config.alerting | default dict) -}}
+{{- /* A replica needs a name that differs from its node's daemon, and that it keeps on another node. With scrape_labels, a daemon adds no name itself. */ -}}
+{{- if or .isClusters (and (include "quorumwatch.hasClusters" .root) (include "quorumwatch.rulesConfig" . | fromYaml).scrape_labels) -}}
+{{- $name := empty .isClusters | ternary "env:QUORUMWATCH_NODE" "env:QUORUMWATCH_POD" -}}
+{{- $_ := set $alerting "external_labels" (mustMergeOverwrite (dict "daemon" $name) ($alerting.external_labels | default dict)) -}}
+{{- end -}}
+{{- /* All daemons share one warning about a dead host, because each late copy would repeat its notification. */ -}}
+{{- $share := dict "source_labels" (list "alertname" "severity") "regex" "QuorumwatchHostUnreachable;warning" "target_label" "daemon" "replacement" "" -}}
+{{- $_ := set $alerting "relabel" (prepend ($alerting.relabel | default list) $share) -}}
+{{- toYaml $alerting -}}
+{{- end -}}
+
+{{/* Whether the daemons send their own alerts at all times. */}}
+{{- define "quorumwatch.daemonsSend" -}}
+{{- range list .Values.config (mustMergeOverwrite (deepCopy .Values.config) (((.Values.clusters).config) | default dict | deepCopy)) -}}
+{{- if and .alertmanagers (dig "builtin" $.Values.rules.enabled (.rules | default dict)) (ne ((.alerting).mode | toString) "shadow") }}true{{ end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Whether the PrometheusRules contain every alert, instead of only those about scrapes. */}}
+{{- define "quorumwatch.prometheusSends" -}}
+{{- $choice := .Values.prometheusRule.scrapesOnly -}}
+{{- $isScrapesOnly := kindIs "bool" $choice | ternary $choice (include "quorumwatch.daemonsSend" .) -}}
+{{- if and .Values.prometheusRule.enabled (not $isScrapesOnly) }}true{{ end -}}
 {{- end -}}
 
 {{/* The base of the links in alerts. The daemon's own default is its host name, which only on the host network can have a DNS record. */}}
@@ -112,35 +153,15 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 {{- end -}}
 
-{{/* The `data` of the two ConfigMaps that the Pods mount. */}}
-{{- define "quorumwatch.data.config" -}}
+{{/* The `data` of the ConfigMap that the Pods mount. */}}
+{{- define "quorumwatch.configMapData" -}}
 quorumwatch.yml: |
   {{- include "quorumwatch.config" . | nindent 2 }}
 {{- end -}}
 
-{{- define "quorumwatch.data.rules" -}}
-{{- range $file, $_ := .Files.Glob "files/rules/*.rules.yml" }}
-{{ base $file }}: |
-  {{- include "quorumwatch.ruleFile" (dict "root" $ "file" $file) | nindent 2 }}
-{{- end }}
-{{- end -}}
-
-{{/* Their names by volume. A name ends in the hash of the content, so a change replaces the Pods and never reaches a running one. */}}
-{{- define "quorumwatch.configMaps" -}}
-{{- $name := include "quorumwatch.fullname" . -}}
-config: {{ $name }}-{{ include "quorumwatch.data.config" . | sha256sum | trunc 10 }}
-{{- if .Values.rules.enabled }}
-rules: {{ $name }}-rules-{{ include "quorumwatch.data.rules" . | sha256sum | trunc 10 }}
-{{- end }}
-{{- end -}}
-
-{{/* A shipped rule file, never a template itself. Call with (dict "root" $ "file" PATH). */}}
-{{- define "quorumwatch.ruleFile" -}}
-{{- $text := .root.Files.Get .file -}}
-{{- with .root.Values.rules.runbookUrl -}}
-{{- $text = replace "http://quorumwatch:10979/runbooks" (trimSuffix "/" .) $text -}}
-{{- end -}}
-{{- $text | trimSuffix "\n" -}}
+{{/* The name ends in the hash of the content, so a change replaces the Pods and never reaches a running one. */}}
+{{- define "quorumwatch.configMapName" -}}
+{{- include "quorumwatch.fullname" . }}-{{ include "quorumwatch.configMapData" . | sha256sum | trunc 10 -}}
 {{- end -}}
 
 {{/* Fails on an override that names no shipped alert. If `config` has its own rule files, only the daemon can check the names. */}}
@@ -159,14 +180,19 @@ rules: {{ $name }}-rules-{{ include "quorumwatch.data.rules" . | sha256sum | tru
 {{- end -}}
 {{- end -}}
 
-{{/* A shipped rule file with the external URL and config.rules.overrides applied, as the daemon applies them. Call with (dict "root" $ "file" PATH). */}}
-{{- define "quorumwatch.overriddenRuleFile" -}}
-{{- $text := include "quorumwatch.ruleFile" . -}}
+{{/* A shipped rule file, never a template itself, with the URLs, config.rules.overrides and config.alerting.group_label applied.
+     Call with (dict "root" $ "file" PATH). */}}
+{{- define "quorumwatch.ruleFile" -}}
+{{- $text := .root.Files.Get .file | trimSuffix "\n" -}}
+{{- with (.root.Values.config.rules).runbook_url | default .root.Values.rules.runbookUrl -}}
+{{- $text = replace "http://quorumwatch:10979/runbooks" (trimSuffix "/" .) $text -}}
+{{- end -}}
 {{- with include "quorumwatch.externalUrl" .root -}}
 {{- $text = replace "http://quorumwatch:10979/" (print (trimSuffix "/" .) "/") $text -}}
 {{- end -}}
-{{- $overrides := (.root.Values.config.rules | default dict).overrides -}}
-{{- if $overrides -}}
+{{- $overrides := (.root.Values.config.rules).overrides | default dict -}}
+{{- $groupLabel := dig "group_label" "fault" (.root.Values.config.alerting | default dict) -}}
+{{- if or $overrides (ne $groupLabel "fault") -}}
 {{- $groups := list -}}
 {{- range $group := (fromYaml $text).groups -}}
 {{- $rules := list -}}
@@ -174,6 +200,12 @@ rules: {{ $name }}-rules-{{ include "quorumwatch.data.rules" . | sha256sum | tru
 {{- $alert := $rule.alert | default "" -}}
 {{- $override := get $overrides $alert | default (get $overrides (trimPrefix "Quorumwatch" $alert)) | default dict -}}
 {{- with $override.for }}{{ $_ := set $rule "for" . }}{{ end -}}
+{{- /* The shipped value of `fault` depends on the severity. With it, a page could join a group of warnings. */ -}}
+{{- with ($rule.labels).fault -}}
+{{- $_ := unset $rule.labels "fault" -}}
+{{- $keepsSeverity := eq (($override.labels).severity | default $rule.labels.severity | toString) $rule.labels.severity -}}
+{{- if and $groupLabel $keepsSeverity }}{{ $_ := set $rule.labels $groupLabel . }}{{ end -}}
+{{- end -}}
 {{- range $name, $value := $override.labels -}}
 {{- $_ := set $rule "labels" (set ($rule.labels | default dict) $name (toString $value)) -}}
 {{- end -}}

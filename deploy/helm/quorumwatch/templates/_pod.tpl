@@ -27,7 +27,7 @@ seccompProfile: {type: RuntimeDefault}
 image: {{ include "quorumwatch.image" . }}
 imagePullPolicy: {{ .Values.image.pullPolicy }}
 env:
-  # The daemon names its machine after QUORUMWATCH_NODE. rules.scrape_labels can use all four.
+  # The daemon names itself and its machine after QUORUMWATCH_NODE. rules.scrape_labels can use all four.
   - {name: QUORUMWATCH_POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
   - {name: QUORUMWATCH_NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
   - {name: QUORUMWATCH_POD_IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
@@ -49,9 +49,6 @@ securityContext:
 {{/* The files that the configuration can name. */}}
 {{- define "quorumwatch.inputMounts" -}}
 - {name: config, mountPath: /etc/quorumwatch/config, readOnly: true}
-{{- if .Values.rules.enabled }}
-- {name: rules, mountPath: /etc/quorumwatch/rules, readOnly: true}
-{{- end }}
 {{- if .Values.web.configSecret }}
 - {name: web, mountPath: /etc/quorumwatch/web, readOnly: true}
 {{- end }}
@@ -63,15 +60,11 @@ securityContext:
 {{- end }}
 {{- end -}}
 
-{{/* Their volumes. Call with (dict "root" $ "configMaps" NAMES_BY_VOLUME). */}}
+{{/* Their volumes. Call with (dict "root" $ "configMap" NAME). */}}
 {{- define "quorumwatch.inputVolumes" -}}
 {{- $values := .root.Values -}}
 - name: config
-  configMap: {name: {{ .configMaps.config }}}
-{{- with .configMaps.rules }}
-- name: rules
-  configMap: {name: {{ . }}}
-{{- end }}
+  configMap: {name: {{ .configMap }}}
 {{- with $values.web.configSecret }}
 - name: web
   secret: {secretName: {{ . }}, defaultMode: 0440}

@@ -43,46 +43,17 @@ app.kubernetes.io/name: {{ include "quorumwatch.name" . | include "quorumwatch.c
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end -}}
 
-{{/* The names of the clusters that every Pod of the DaemonSet probes. */}}
-{{- define "quorumwatch.sharedTargets" -}}
-{{- $names := list -}}
-{{- range .Values.config.targets -}}
-{{- if not (or (has .system (list "host" "nodes" "clocks" "dns" "multipath" "pacemaker")) (eq (.placement | default "") "one_node")) -}}
-{{- $names = append $names .name -}}
-{{- end -}}
-{{- end -}}
-{{- join ", " $names -}}
-{{- end -}}
-
-{{/* What both workloads and the PrometheusRules have in common. Like the next two, it fills (dict "root" $). */}}
+{{/* What both workloads have in common. Like the next two, it fills (dict "root" $). */}}
 {{- define "quorumwatch.fillContext" -}}
 {{- range list "Release" "Chart" "Files" "Template" "Capabilities" }}{{ $_ := set $ . (index $.root .) }}{{ end -}}
 {{- $_ := set . "Values" (deepCopy .root.Values.AsMap) -}}
-{{- $rules := .Values.config.rules | default dict -}}
-{{- /* Network faults only warn, because a cluster that they harm raises its own critical alert. */ -}}
-{{- if and (include "quorumwatch.hasClusters" .root) (dig "builtin" (not $rules.files) $rules) -}}
-{{- $overrides := $rules.overrides | default dict -}}
-{{- range list "HostPartitioned" "LinkFault" "HeavyPacketLoss" -}}
-{{- $name := hasKey $overrides . | ternary . (print "Quorumwatch" .) -}}
-{{- $_ := set $overrides $name (mustMergeOverwrite (dict "labels" (dict "severity" "warning")) (get $overrides $name | default dict)) -}}
-{{- end -}}
-{{- $_ := set .Values.config "rules" (set $rules "overrides" $overrides) -}}
-{{- end -}}
-{{- end -}}
-
-{{/* All daemons share one warning about a dead host, because each late copy would repeat its notification. Call with `alerting`. */}}
-{{- define "quorumwatch.shareHostWarning" -}}
-{{- $rule := dict "source_labels" (list "alertname" "severity") "regex" "QuorumwatchHostUnreachable;warning" "target_label" "daemon" "replacement" "" -}}
-{{- $_ := set . "relabel" (prepend (.relabel | default list) $rule) -}}
 {{- end -}}
 
 {{- define "quorumwatch.fillNodesContext" -}}
 {{- include "quorumwatch.fillContext" . -}}
 {{- if include "quorumwatch.hasClusters" .root -}}
 {{- /* The DaemonSet must not feed the replicas' dead man's switch. If its watchdog is enabled, a label tells the two apart. */ -}}
-{{- $alerting := dict "watchdog" false "external_labels" (dict "daemon" "env:QUORUMWATCH_NODE") -}}
-{{- $config := mustMergeOverwrite (dict "metrics" "essential" "alerting" $alerting) .Values.config -}}
-{{- include "quorumwatch.shareHostWarning" $config.alerting -}}
+{{- $config := mustMergeOverwrite (dict "metrics" "essential" "alerting" (dict "watchdog" false)) .Values.config -}}
 {{- if $config.alerting.watchdog -}}
 {{- $mark := dict "source_labels" (list "alertname") "regex" "QuorumwatchWatchdog" "target_label" "workload" "replacement" "nodes" -}}
 {{- $_ := set $config.alerting "relabel" (prepend ($config.alerting.relabel | default list) $mark) -}}
@@ -124,7 +95,7 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 {{- $placement := omit ($config.placement | default dict) "peers" "self" -}}
 {{- $nodes := printf "_http-metrics._tcp.%s.svc.%s" (include "quorumwatch.nodesService" .root) $values.mesh.clusterDomain -}}
 {{- $_ := set $placement "node_daemons" (list $nodes) -}}
-{{- $label := dict "alerting" (dict "external_labels" (dict "daemon" "env:QUORUMWATCH_POD")) -}}
-{{- $_ := set $values "config" (mustMergeOverwrite (set $config "placement" $placement) $label $own.config) -}}
-{{- include "quorumwatch.shareHostWarning" $values.config.alerting -}}
+{{- /* The replicas do not inherit a name that `config` gives to the nodes' daemons. */ -}}
+{{- with ($config.alerting).external_labels }}{{ $_ := unset . "daemon" }}{{ end -}}
+{{- $_ := set $values "config" (mustMergeOverwrite (set $config "placement" $placement) $own.config) -}}
 {{- end -}}

@@ -8,14 +8,12 @@
 {{- end }}
 {{- if not $missing }}
 {{- $name := print (include "quorumwatch.fullname" .) "-check" }}
-{{- $configMaps := dict }}
-{{- range $volume, $_ := include "quorumwatch.configMaps" . | fromYaml }}
-{{- $_ := set $configMaps $volume (print $name "-" $volume) }}
+{{- $configMap := print $name "-config" }}
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ get $configMaps $volume }}
+  name: {{ $configMap }}
   namespace: {{ $.Release.Namespace }}
   labels:
     {{- include "quorumwatch.labels" $ | nindent 4 }}
@@ -24,8 +22,7 @@ metadata:
     helm.sh/hook-weight: "-1"
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 data:
-  {{- include (print "quorumwatch.data." $volume) $ | trimPrefix "\n" | nindent 2 }}
-{{- end }}
+  {{- include "quorumwatch.configMapData" . | nindent 2 }}
 ---
 apiVersion: batch/v1
 kind: Job
@@ -77,7 +74,7 @@ spec:
           volumeMounts:
             {{- include "quorumwatch.inputMounts" . | nindent 12 }}
       volumes:
-        {{- include "quorumwatch.inputVolumes" (dict "root" . "configMaps" $configMaps) | nindent 8 }}
+        {{- include "quorumwatch.inputVolumes" (dict "root" . "configMap" $configMap) | nindent 8 }}
       tolerations:
         {{- range .Values.tolerations }}
         {{- if .key }}

@@ -1,11 +1,10 @@
 {{- define "quorumwatch.objects.configmap" }}
-{{- $names := include "quorumwatch.configMaps" . | fromYaml }}
-{{- range $volume, $name := $names }}
+{{- $current := include "quorumwatch.configMapName" . }}
 ---
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ $name }}
+  name: {{ $current }}
   namespace: {{ $.Release.Namespace }}
   labels:
     {{- include "quorumwatch.labels" $ | nindent 4 }}
@@ -14,8 +13,7 @@ metadata:
     argocd.argoproj.io/sync-options: PruneLast=true
 immutable: true
 data:
-  {{- include (print "quorumwatch.data." $volume) $ | trimPrefix "\n" | nindent 2 }}
-{{- end }}
+  {{- include "quorumwatch.configMapData" . | nindent 2 }}
 
 {{- /* A Pod cannot restart without its ConfigMaps, so those of existing Pods stay in the release until a later upgrade. */}}
 {{- $inUse := list }}
@@ -28,7 +26,7 @@ data:
 {{- range $name := uniq $inUse | sortAlpha }}
 {{- $old := lookup "v1" "ConfigMap" $.Release.Namespace $name }}
 {{- $labels := dig "metadata" "labels" dict $old }}
-{{- if and (not (has $name (values $names))) (deepEqual $selector (pick $labels "app.kubernetes.io/name" "app.kubernetes.io/instance")) }}
+{{- if and (ne $name $current) (deepEqual $selector (pick $labels "app.kubernetes.io/name" "app.kubernetes.io/instance")) }}
 ---
 apiVersion: v1
 kind: ConfigMap

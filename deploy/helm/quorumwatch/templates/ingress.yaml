@@ -1,6 +1,9 @@
 {{- $ingress := .Values.ingress | default dict }}
 {{- if $ingress.enabled }}
 {{- $host := required "ingress.host is required if ingress.enabled is true" $ingress.host }}
+{{- if not (or (and .Values.web.configSecret .Values.web.password) $ingress.allowWithoutPassword) }}
+{{- fail "the Ingress would publish the status page and the API without a login; set web.configSecret and web.password, or set ingress.allowWithoutPassword=true if the Ingress controller authenticates users or everyone may read them" }}
+{{- end }}
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:

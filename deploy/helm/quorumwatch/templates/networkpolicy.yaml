@@ -1,3 +1,22 @@
+{{/* Who can reach the HTTP port. Empty admits everyone, because an Ingress controller that httpFrom does not name can be anywhere. */}}
+{{- define "quorumwatch.httpPeers" -}}
+{{- $peers := .Values.networkPolicy.httpFrom | default list -}}
+{{- $isDefaultOfNodes := not (or .isClusters $peers) -}}
+{{- if not (and $isDefaultOfNodes (.Values.ingress).enabled (not (include "quorumwatch.hasClusters" .))) -}}
+{{- /* The Pods share their alert state, incidents, placement and observations. */ -}}
+{{- $own := dict "matchLabels" (include "quorumwatch.selectorLabels" . | fromYaml) -}}
+{{- $peers = append $peers (dict "podSelector" (or .isClusters $isDefaultOfNodes | ternary dict $own)) -}}
+{{- if or .Values.podMonitor.enabled $isDefaultOfNodes -}}
+{{- /* The Prometheus Operator gives its Pods these names. */ -}}
+{{- $name := dict "key" "app.kubernetes.io/name" "operator" "In" "values" (list "prometheus" "prometheus-agent") -}}
+{{- $namespaces := dict -}}
+{{- with .Values.networkPolicy.prometheusNamespace }}{{ $namespaces = dict "matchLabels" (dict "kubernetes.io/metadata.name" .) }}{{ end -}}
+{{- $peers = append $peers (dict "namespaceSelector" $namespaces "podSelector" (dict "matchExpressions" (list $name))) -}}
+{{- end -}}
+{{- toYaml $peers -}}
+{{- end -}}
+{{- end -}}
+
 {{- define "quorumwatch.objects.networkpolicy" }}
 {{- if and .Values.networkPolicy.enabled (not .Values.hostNetwork) }}
 ---
@@ -20,16 +39,9 @@ spec:
   ingress:
     - ports:
         - {port: http-metrics, protocol: TCP}
-      {{- if .isClusters }}
+      {{- with include "quorumwatch.httpPeers" . }}
       from:
-        {{- append (.Values.networkPolicy.httpFrom | default list) (dict "podSelector" dict) | toYaml | nindent 8 }}
-      {{- else if .Values.networkPolicy.httpFrom }}
-      from:
-        {{- toYaml .Values.networkPolicy.httpFrom | nindent 8 }}
-        # The Pods share their alert state, incidents, placement and observations.
-        - podSelector:
-            matchLabels:
-              {{- include "quorumwatch.selectorLabels" $ | nindent 14 }}
+        {{- . | nindent 8 }}
       {{- end }}
     {{- if include "quorumwatch.hasReflector" . }}
     - ports:

@@ -29,7 +29,7 @@ spec:
         {{- if .isClusters }}
         - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: daemon, action: replace}
         - {replacement: {{ include "quorumwatch.name" .root | quote }}, targetLabel: job, action: replace}
-        {{- else if include "quorumwatch.hasClusters" . }}
+        {{- else if or (include "quorumwatch.hasClusters" .) (not (include "quorumwatch.rulesConfig" . | fromYaml).scrape_labels) }}
         - {sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: daemon, action: replace}
         {{- end }}
       {{- with .Values.podMonitor.endpoint }}

@@ -1,7 +1,5 @@
 {{- if .Values.prometheusRule.enabled }}
-{{- $context := dict "root" . }}
-{{- include "quorumwatch.fillContext" $context }}
-{{- $files := empty .Values.prometheusRule.scrapesOnly | ternary "*" "scrapes" }}
+{{- $files := include "quorumwatch.prometheusSends" . | empty | ternary "scrapes" "*" }}
 {{- range $file, $_ := .Files.Glob (printf "files/rules/%s.rules.yml" $files) }}
 ---
 apiVersion: monitoring.coreos.com/v1
@@ -15,6 +13,6 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- include "quorumwatch.overriddenRuleFile" (dict "root" $context "file" $file) | nindent 2 }}
+  {{- include "quorumwatch.ruleFile" (dict "root" $ "file" $file) | nindent 2 }}
 {{- end }}
 {{- end }}

@@ -102,9 +102,7 @@ spec:
             - --storage.path=/var/lib/quorumwatch
             - --log.level={{ .Values.log.level }}
             - --log.format={{ .Values.log.format }}
-            {{- if .isClusters }}
             - --web.disable-reload
-            {{- end }}
             {{- if include "quorumwatch.readsSlices" . }}
             - --peers.kubernetes-service={{ include "quorumwatch.nodesService" .root }}
             {{- if .isClusters }}
@@ -131,7 +129,7 @@ spec:
             - {name: disk-{{ $i }}, mountPath: {{ print "/host" $path | clean | quote }}, readOnly: true, mountPropagation: HostToContainer}
             {{- end }}
       volumes:
-        {{- include "quorumwatch.inputVolumes" (dict "root" . "configMaps" (include "quorumwatch.configMaps" . | fromYaml)) | nindent 8 }}
+        {{- include "quorumwatch.inputVolumes" (dict "root" . "configMap" (include "quorumwatch.configMapName" .)) | nindent 8 }}
         {{- if not $hasClaim }}
         - name: state
           {{- if .Values.state.hostPath }}

@@ -73,13 +73,10 @@ spec:
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: config, mountPath: /etc/quorumwatch/config, readOnly: true}
-            - {name: rules, mountPath: /etc/quorumwatch/rules, readOnly: true}
             - {name: state, mountPath: /var/lib/quorumwatch}
       volumes:
         - name: config
           configMap: {name: quorumwatch-clusters}
-        - name: rules
-          configMap: {name: quorumwatch-rules}
         - name: state
           emptyDir: {sizeLimit: 1Gi}
       nodeSelector: {kubernetes.io/os: linux}

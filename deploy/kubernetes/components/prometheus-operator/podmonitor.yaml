@@ -17,3 +17,4 @@ spec:
       relabelings:
         # Whose view it is.
         - {sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: node, action: replace}
+        - {sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: daemon, action: replace}

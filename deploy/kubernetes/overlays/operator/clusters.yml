@@ -17,6 +17,7 @@ placement:
   node_daemons: [_http-metrics._tcp.quorumwatch.quorumwatch.svc.cluster.local]
 alerting:
   external_labels:
+    # By default, a replica would have the same name as its node's daemon.
     daemon: env:QUORUMWATCH_POD
     # As on the alerts of Prometheus, because routes and silences may match them.
     prometheus: monitoring/kube-prometheus-stack-prometheus
@@ -27,14 +28,7 @@ alerting:
   # All daemons share one warning about a dead host, because each late copy would repeat its notification.
   relabel:
     - {source_labels: [alertname, severity], regex: "QuorumwatchHostUnreachable;warning", target_label: daemon, replacement: ""}
-causes: {explain: true}
 rules:
-  files: ["/etc/quorumwatch/rules/*.rules.yml"]
   external_url: http://127.0.0.1:10979
-  # Network faults only warn, because a cluster that they harm raises its own critical alert.
-  overrides:
-    QuorumwatchHostPartitioned: {labels: {severity: warning}}
-    QuorumwatchLinkFault: {labels: {severity: warning}}
-    QuorumwatchHeavyPacketLoss: {labels: {severity: warning}}
 alertmanagers:
   - url: http://alertmanager-kube-prometheus-stack-alertmanager-0.alertmanager-operated.monitoring.svc:9093

@@ -17,11 +17,6 @@ configMapGenerator:
 # `kubectl -n quorumwatch create secret generic redis --from-file=password` makes the secret.
 patches:
   - path: secret.yaml
-  - target: {kind: PodMonitor, name: quorumwatch}
-    patch: |
-      - op: add
-        path: /spec/podMetricsEndpoints/0/relabelings/-
-        value: {sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: daemon, action: replace}
   # Admits Prometheus to the replicas.
   - target: {kind: NetworkPolicy, name: quorumwatch-clusters}
     patch: |
@@ -30,10 +25,3 @@ patches:
   - target: {group: monitoring.coreos.com}
     patch: |
       - {op: add, path: /metadata/labels/release, value: kube-prometheus-stack}
-  # The daemons send their alerts, so Prometheus only watches the daemons.
-  - target: {kind: PrometheusRule, name: "quorumwatch-(clock|consumers|daemon|databases|infrastructure|leadership|queues|replication|round-trip|service)"}
-    patch: |
-      $patch: delete
-      apiVersion: monitoring.coreos.com/v1
-      kind: PrometheusRule
-      metadata: {name: any}

@@ -5,20 +5,18 @@ data:
       external_labels:
         daemon: env:QUORUMWATCH_NODE
       relabel:
-      - regex: QuorumwatchWatchdog
-        replacement: nodes
-        source_labels:
-        - alertname
-        target_label: workload
       - regex: QuorumwatchHostUnreachable;warning
         replacement: ""
         source_labels:
         - alertname
         - severity
         target_label: daemon
+      - regex: QuorumwatchWatchdog
+        replacement: nodes
+        source_labels:
+        - alertname
+        target_label: workload
       watchdog: true
-    causes:
-      explain: true
     metrics: essential
     placement:
       peers:
@@ -28,18 +26,6 @@ data:
       - 0.0.0.0:10862
     rules:
       external_url: http://127.0.0.1:10979
-      files:
-      - /etc/quorumwatch/rules/*.rules.yml
-      overrides:
-        QuorumwatchHeavyPacketLoss:
-          labels:
-            severity: warning
-        QuorumwatchHostPartitioned:
-          labels:
-            severity: warning
-        QuorumwatchLinkFault:
-          labels:
-            severity: warning
       scrape_labels:
         container: quorumwatch
         endpoint: http-metrics
@@ -77,20 +63,18 @@ data:
       external_labels:
         daemon: env:QUORUMWATCH_NODE
       relabel:
-      - regex: QuorumwatchWatchdog
-        replacement: nodes
-        source_labels:
-        - alertname
-        target_label: workload
       - regex: QuorumwatchHostUnreachable;warning
         replacement: ""
         source_labels:
         - alertname
         - severity
         target_label: daemon
+      - regex: QuorumwatchWatchdog
+        replacement: nodes
+        source_labels:
+        - alertname
+        target_label: workload
       watchdog: true
-    causes:
-      explain: true
     metrics: essential
     placement:
       peers:
@@ -100,18 +84,6 @@ data:
       - 0.0.0.0:10862
     rules:
       external_url: http://127.0.0.1:10979
-      files:
-      - /etc/quorumwatch/rules/*.rules.yml
-      overrides:
-        QuorumwatchHeavyPacketLoss:
-          labels:
-            severity: warning
-        QuorumwatchHostPartitioned:
-          labels:
-            severity: warning
-        QuorumwatchLinkFault:
-          labels:
-            severity: warning
       scrape_labels:
         container: quorumwatch
         endpoint: http-metrics
@@ -144,24 +116,6 @@ metadata:
   namespace: watch
 ---
 apiVersion: v1
-data: <dashboards/alerts/*.rules.yml>
-kind: ConfigMap
-metadata:
-  annotations:
-    helm.sh/hook: pre-install,pre-upgrade
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-weight: '-1'
-  labels:
-    app.kubernetes.io/component: monitoring
-    app.kubernetes.io/instance: quorumwatch
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: quorumwatch
-    app.kubernetes.io/version: VERSION
-    helm.sh/chart: quorumwatch-VERSION
-  name: quorumwatch-check-rules
-  namespace: watch
----
-apiVersion: v1
 data:
   quorumwatch.yml: |
     alerting:
@@ -175,8 +129,6 @@ data:
         - severity
         target_label: daemon
       watchdog: true
-    causes:
-      explain: true
     placement:
       node_daemons:
       - _http-metrics._tcp.quorumwatch.watch.svc.cluster.local
@@ -184,18 +136,6 @@ data:
       - _http-metrics._tcp.quorumwatch-clusters.watch.svc.cluster.local
     rules:
       external_url: http://127.0.0.1:10979
-      files:
-      - /etc/quorumwatch/rules/*.rules.yml
-      overrides:
-        QuorumwatchHeavyPacketLoss:
-          labels:
-            severity: warning
-        QuorumwatchHostPartitioned:
-          labels:
-            severity: warning
-        QuorumwatchLinkFault:
-          labels:
-            severity: warning
       scrape_labels:
         container: quorumwatch
         endpoint: http-metrics
@@ -227,40 +167,6 @@ metadata:
     app.kubernetes.io/version: VERSION
     helm.sh/chart: quorumwatch-VERSION
   name: quorumwatch-clusters-HASH
-  namespace: watch
----
-apiVersion: v1
-data: <dashboards/alerts/*.rules.yml>
-immutable: true
-kind: ConfigMap
-metadata:
-  annotations:
-    argocd.argoproj.io/sync-options: PruneLast=true
-  labels:
-    app.kubernetes.io/component: monitoring
-    app.kubernetes.io/instance: quorumwatch
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: quorumwatch-clusters
-    app.kubernetes.io/version: VERSION
-    helm.sh/chart: quorumwatch-VERSION
-  name: quorumwatch-clusters-rules-HASH
-  namespace: watch
----
-apiVersion: v1
-data: <dashboards/alerts/*.rules.yml>
-immutable: true
-kind: ConfigMap
-metadata:
-  annotations:
-    argocd.argoproj.io/sync-options: PruneLast=true
-  labels:
-    app.kubernetes.io/component: monitoring
-    app.kubernetes.io/instance: quorumwatch
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: quorumwatch
-    app.kubernetes.io/version: VERSION
-    helm.sh/chart: quorumwatch-VERSION
-  name: quorumwatch-rules-HASH
   namespace: watch
 ---
 apiVersion: apps/v1
@@ -310,6 +216,7 @@ spec:
         - --storage.path=/var/lib/quorumwatch
         - --log.level=info
         - --log.format=logfmt
+        - --web.disable-reload
         env:
         - name: QUORUMWATCH_POD
           valueFrom:
@@ -377,9 +284,6 @@ spec:
         - mountPath: /etc/quorumwatch/config
           name: config
           readOnly: true
-        - mountPath: /etc/quorumwatch/rules
-          name: rules
-          readOnly: true
         - mountPath: /var/lib/quorumwatch
           name: state
       enableServiceLinks: false
@@ -404,9 +308,6 @@ spec:
       - configMap:
           name: quorumwatch-HASH
         name: config
-      - configMap:
-          name: quorumwatch-rules-HASH
-        name: rules
       - emptyDir:
           sizeLimit: 256Mi
         name: state
@@ -496,9 +397,6 @@ spec:
         - mountPath: /etc/quorumwatch/config
           name: config
           readOnly: true
-        - mountPath: /etc/quorumwatch/rules
-          name: rules
-          readOnly: true
       enableServiceLinks: false
       nodeSelector:
         kubernetes.io/os: linux
@@ -523,9 +421,6 @@ spec:
       - configMap:
           name: quorumwatch-check-config
         name: config
-      - configMap:
-          name: quorumwatch-check-rules
-        name: rules
   ttlSecondsAfterFinished: 3600
 ---
 apiVersion: networking.k8s.io/v1
@@ -572,6 +467,14 @@ spec:
         matchLabels:
           app.kubernetes.io/instance: quorumwatch
           app.kubernetes.io/name: quorumwatch
+    - namespaceSelector: {}
+      podSelector:
+        matchExpressions:
+        - key: app.kubernetes.io/name
+          operator: In
+          values:
+          - prometheus
+          - prometheus-agent
     ports:
     - port: http-metrics
       protocol: TCP
@@ -632,6 +535,14 @@ spec:
         matchLabels:
           kubernetes.io/metadata.name: monitoring
     - podSelector: {}
+    - namespaceSelector: {}
+      podSelector:
+        matchExpressions:
+        - key: app.kubernetes.io/name
+          operator: In
+          values:
+          - prometheus
+          - prometheus-agent
     ports:
     - port: http-metrics
       protocol: TCP
@@ -745,9 +656,9 @@ metadata:
     app.kubernetes.io/version: VERSION
     helm.sh/chart: quorumwatch-VERSION
     release: kube-prometheus-stack
-  name: quorumwatch-HASH
+  name: quorumwatch-scrapes
   namespace: watch
-spec: <dashboards/alerts/leadership.rules.yml>
+spec: <dashboards/alerts/scrapes.rules.yml>
 ---
 apiVersion: v1
 kind: Service
@@ -963,9 +874,6 @@ spec:
         - mountPath: /etc/quorumwatch/config
           name: config
           readOnly: true
-        - mountPath: /etc/quorumwatch/rules
-          name: rules
-          readOnly: true
         - mountPath: /etc/quorumwatch/secrets/redis
           name: secret-0
           readOnly: true
@@ -1007,9 +915,6 @@ spec:
       - configMap:
           name: quorumwatch-clusters-HASH
         name: config
-      - configMap:
-          name: quorumwatch-clusters-rules-HASH
-        name: rules
       - name: secret-0
         secret:
           defaultMode: 288

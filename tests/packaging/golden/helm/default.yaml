@@ -1,8 +1,14 @@
 apiVersion: v1
 data:
   quorumwatch.yml: |
-    causes:
-      explain: true
+    alerting:
+      relabel:
+      - regex: QuorumwatchHostUnreachable;warning
+        replacement: ""
+        source_labels:
+        - alertname
+        - severity
+        target_label: daemon
     placement:
       peers:
       - _http-metrics._tcp.quorumwatch.watch.svc.cluster.local
@@ -11,8 +17,6 @@ data:
       - 0.0.0.0:10862
     rules:
       external_url: http://127.0.0.1:10979
-      files:
-      - /etc/quorumwatch/rules/*.rules.yml
     targets:
     - name: host
       system: host
@@ -38,8 +42,14 @@ metadata:
 apiVersion: v1
 data:
   quorumwatch.yml: |
-    causes:
-      explain: true
+    alerting:
+      relabel:
+      - regex: QuorumwatchHostUnreachable;warning
+        replacement: ""
+        source_labels:
+        - alertname
+        - severity
+        target_label: daemon
     placement:
       peers:
       - _http-metrics._tcp.quorumwatch.watch.svc.cluster.local
@@ -48,8 +58,6 @@ data:
       - 0.0.0.0:10862
     rules:
       external_url: http://127.0.0.1:10979
-      files:
-      - /etc/quorumwatch/rules/*.rules.yml
     targets:
     - name: host
       system: host
@@ -71,41 +79,6 @@ metadata:
     app.kubernetes.io/version: VERSION
     helm.sh/chart: quorumwatch-VERSION
   name: quorumwatch-check-config
-  namespace: watch
----
-apiVersion: v1
-data: <dashboards/alerts/*.rules.yml>
-kind: ConfigMap
-metadata:
-  annotations:
-    helm.sh/hook: pre-install,pre-upgrade
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-weight: '-1'
-  labels:
-    app.kubernetes.io/component: monitoring
-    app.kubernetes.io/instance: quorumwatch
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: quorumwatch
-    app.kubernetes.io/version: VERSION
-    helm.sh/chart: quorumwatch-VERSION
-  name: quorumwatch-check-rules
-  namespace: watch
----
-apiVersion: v1
-data: <dashboards/alerts/*.rules.yml>
-immutable: true
-kind: ConfigMap
-metadata:
-  annotations:
-    argocd.argoproj.io/sync-options: PruneLast=true
-  labels:
-    app.kubernetes.io/component: monitoring
-    app.kubernetes.io/instance: quorumwatch
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: quorumwatch
-    app.kubernetes.io/version: VERSION
-    helm.sh/chart: quorumwatch-VERSION
-  name: quorumwatch-rules-HASH
   namespace: watch
 ---
 apiVersion: apps/v1
@@ -155,6 +128,7 @@ spec:
         - --storage.path=/var/lib/quorumwatch
         - --log.level=info
         - --log.format=logfmt
+        - --web.disable-reload
         env:
         - name: QUORUMWATCH_POD
           valueFrom:
@@ -222,9 +196,6 @@ spec:
         - mountPath: /etc/quorumwatch/config
           name: config
           readOnly: true
-        - mountPath: /etc/quorumwatch/rules
-          name: rules
-          readOnly: true
         - mountPath: /var/lib/quorumwatch
           name: state
       enableServiceLinks: false
@@ -249,9 +220,6 @@ spec:
       - configMap:
           name: quorumwatch-HASH
         name: config
-      - configMap:
-          name: quorumwatch-rules-HASH
-        name: rules
       - emptyDir:
           sizeLimit: 256Mi
         name: state
@@ -341,9 +309,6 @@ spec:
         - mountPath: /etc/quorumwatch/config
           name: config
           readOnly: true
-        - mountPath: /etc/quorumwatch/rules
-          name: rules
-          readOnly: true
       enableServiceLinks: false
       nodeSelector:
         kubernetes.io/os: linux
@@ -368,9 +333,6 @@ spec:
       - configMap:
           name: quorumwatch-check-config
         name: config
-      - configMap:
-          name: quorumwatch-check-rules
-        name: rules
   ttlSecondsAfterFinished: 3600
 ---
 apiVersion: networking.k8s.io/v1
@@ -387,7 +349,17 @@ metadata:
   namespace: watch
 spec:
   ingress:
-  - ports:
+  - from:
+    - podSelector: {}
+    - namespaceSelector: {}
+      podSelector:
+        matchExpressions:
+        - key: app.kubernetes.io/name
+          operator: In
+          values:
+          - prometheus
+          - prometheus-agent
+    ports:
     - port: http-metrics
       protocol: TCP
   - from:

@@ -12,7 +12,16 @@ data:
     alerting:
       external_labels:
         cluster: example
+      mode: shadow
+      prometheus:
+        url: http://prometheus-operated.monitoring.svc:9090
       relabel:
+      - regex: QuorumwatchHostUnreachable;warning
+        replacement: ""
+        source_labels:
+        - alertname
+        - severity
+        target_label: daemon
       - regex: (.*)
         replacement: $1
         source_labels:
@@ -20,8 +29,6 @@ data:
         target_label: priority
     alertmanagers:
     - url: http://alertmanager-0.alertmanager-operated.monitoring.svc:9093
-    causes:
-      explain: true
     defaults:
       interval: 2s
       timeout: 1500ms
@@ -40,9 +47,8 @@ data:
       packets_per_second: 5000
     rules:
       external_url: https://127.0.0.1:20979
-      files:
-      - /etc/quorumwatch/rules/*.rules.yml
       interval: 10s
+      runbook_url: https://runbooks.example/quorumwatch/
       scrape_labels:
         container: quorumwatch
         endpoint: http-metrics
@@ -57,6 +63,7 @@ data:
       - 10.0.0.2:2379
       - 10.0.0.3:2379
       name: control-plane
+      placement: one_node
       system: etcd
       tls:
         ca_file: /etc/quorumwatch/secrets/etcd-client/ca.crt
@@ -66,11 +73,13 @@ data:
       - sessions-0.sessions.shop.svc:6379
       name: sessions
       password_file: /etc/quorumwatch/secrets/redis/password
+      placement: one_node
       system: redis
     - members:
       - 10.0.2.1:5432
       name: orders
       password_file: env:POSTGRES_PASSWORD
+      placement: one_node
       system: postgres
       tls:
         ca_file: /etc/ssl/orders/ca.crt
@@ -114,23 +123,6 @@ data:
 kind: ConfigMap
 metadata:
   name: quorum-watch-notes
-  namespace: watch
----
-apiVersion: v1
-data: <dashboards/alerts/*.rules.yml>
-immutable: true
-kind: ConfigMap
-metadata:
-  annotations:
-    argocd.argoproj.io/sync-options: PruneLast=true
-  labels:
-    app.kubernetes.io/component: monitoring
-    app.kubernetes.io/instance: quorumwatch
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: watch
-    app.kubernetes.io/version: VERSION
-    helm.sh/chart: quorumwatch-VERSION
-  name: quorum-watch-rules-HASH
   namespace: watch
 ---
 apiVersion: apps/v1
@@ -177,6 +169,7 @@ spec:
         - --storage.path=/var/lib/quorumwatch
         - --log.level=debug
         - --log.format=json
+        - --web.disable-reload
         env:
         - name: QUORUMWATCH_POD
           valueFrom:
@@ -245,9 +238,6 @@ spec:
         - mountPath: /etc/quorumwatch/config
           name: config
           readOnly: true
-        - mountPath: /etc/quorumwatch/rules
-          name: rules
-          readOnly: true
         - mountPath: /etc/quorumwatch/web
           name: web
           readOnly: true
@@ -312,9 +302,6 @@ spec:
       - configMap:
           name: quorum-watch-HASH
         name: config
-      - configMap:
-          name: quorum-watch-rules-HASH
-        name: rules
       - name: web
         secret:
           defaultMode: 288
@@ -392,6 +379,16 @@ spec:
         matchLabels:
           app.kubernetes.io/instance: quorumwatch
           app.kubernetes.io/name: watch
+    - namespaceSelector:
+        matchLabels:
+          kubernetes.io/metadata.name: monitoring
+      podSelector:
+        matchExpressions:
+        - key: app.kubernetes.io/name
+          operator: In
+          values:
+          - prometheus
+          - prometheus-agent
     ports:
     - port: http-metrics
       protocol: TCP
@@ -466,9 +463,9 @@ metadata:
     app.kubernetes.io/version: VERSION
     helm.sh/chart: quorumwatch-VERSION
     release: kube-prometheus-stack
-  name: quorum-watch-leadership
+  name: quorum-watch-scrapes
   namespace: monitoring
-spec: <dashboards/alerts/leadership.rules.yml>
+spec: <dashboards/alerts/scrapes.rules.yml>
 ---
 apiVersion: v1
 kind: Service

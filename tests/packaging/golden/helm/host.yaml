@@ -1,17 +1,20 @@
 apiVersion: v1
 data:
   quorumwatch.yml: |
-    causes:
-      explain: true
+    alerting:
+      relabel:
+      - regex: QuorumwatchHostUnreachable;warning
+        replacement: ""
+        source_labels:
+        - alertname
+        - severity
+        target_label: daemon
     placement:
       peers:
       - _http-metrics._tcp.quorumwatch.watch.svc.cluster.local
     reflector:
       listen:
       - 0.0.0.0:10862
-    rules:
-      files:
-      - /etc/quorumwatch/rules/*.rules.yml
     targets:
     - name: host
       system: host
@@ -19,6 +22,7 @@ data:
       - 10.0.1.1:6379
       name: sessions
       password_file: /etc/quorumwatch/secrets/redis/password
+      placement: one_node
       system: redis
     - members:
       - _stamp._udp.quorumwatch.watch.svc.cluster.local
@@ -37,23 +41,6 @@ metadata:
     app.kubernetes.io/version: VERSION
     helm.sh/chart: quorumwatch-VERSION
   name: quorumwatch-HASH
-  namespace: watch
----
-apiVersion: v1
-data: <dashboards/alerts/*.rules.yml>
-immutable: true
-kind: ConfigMap
-metadata:
-  annotations:
-    argocd.argoproj.io/sync-options: PruneLast=true
-  labels:
-    app.kubernetes.io/component: monitoring
-    app.kubernetes.io/instance: quorumwatch
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: quorumwatch
-    app.kubernetes.io/version: VERSION
-    helm.sh/chart: quorumwatch-VERSION
-  name: quorumwatch-rules-HASH
   namespace: watch
 ---
 apiVersion: apps/v1
@@ -103,6 +90,7 @@ spec:
         - --storage.path=/var/lib/quorumwatch
         - --log.level=info
         - --log.format=logfmt
+        - --web.disable-reload
         env:
         - name: QUORUMWATCH_POD
           valueFrom:
@@ -170,9 +158,6 @@ spec:
         - mountPath: /etc/quorumwatch/config
           name: config
           readOnly: true
-        - mountPath: /etc/quorumwatch/rules
-          name: rules
-          readOnly: true
         - mountPath: /etc/quorumwatch/secrets/redis
           name: secret-0
           readOnly: true
@@ -199,9 +184,6 @@ spec:
       - configMap:
           name: quorumwatch-HASH
         name: config
-      - configMap:
-          name: quorumwatch-rules-HASH
-        name: rules
       - name: secret-0
         secret:
           defaultMode: 288

@@ -1,8 +1,14 @@
 apiVersion: v1
 data:
   quorumwatch.yml: |
-    causes:
-      explain: true
+    alerting:
+      relabel:
+      - regex: QuorumwatchHostUnreachable;warning
+        replacement: ""
+        source_labels:
+        - alertname
+        - severity
+        target_label: daemon
     placement:
       peers:
       - _http-metrics._tcp.quorumwatch.watch.svc.cluster.local
@@ -13,6 +19,7 @@ data:
     - members:
       - 10.0.0.1:2379
       name: control-plane
+      placement: every_node
       system: etcd
 kind: ConfigMap
 metadata:
@@ -33,8 +40,14 @@ metadata:
 apiVersion: v1
 data:
   quorumwatch.yml: |
-    causes:
-      explain: true
+    alerting:
+      relabel:
+      - regex: QuorumwatchHostUnreachable;warning
+        replacement: ""
+        source_labels:
+        - alertname
+        - severity
+        target_label: daemon
     placement:
       peers:
       - _http-metrics._tcp.quorumwatch.watch.svc.cluster.local
@@ -45,6 +58,7 @@ data:
     - members:
       - 10.0.0.1:2379
       name: control-plane
+      placement: every_node
       system: etcd
 immutable: true
 kind: ConfigMap
@@ -108,6 +122,7 @@ spec:
         - --storage.path=/var/lib/quorumwatch
         - --log.level=info
         - --log.format=logfmt
+        - --web.disable-reload
         env:
         - name: QUORUMWATCH_POD
           valueFrom:

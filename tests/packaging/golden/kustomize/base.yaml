@@ -11,9 +11,11 @@ data:
     reflector: {listen: ["0.0.0.0:10862"]}
     # The Pods copy each other's alert state and look up each other's incidents.
     placement: {peers: [_http-metrics._tcp.quorumwatch.quorumwatch.svc.cluster.local]}
-    causes: {explain: true}
+    alerting:
+      # All daemons share one warning about a dead host, because each late copy would repeat its notification.
+      relabel:
+        - {source_labels: [alertname, severity], regex: "QuorumwatchHostUnreachable;warning", target_label: daemon, replacement: ""}
     rules:
-      files: ["/etc/quorumwatch/rules/*.rules.yml"]
       # Links in alerts open through `kubectl port-forward`. With an Ingress for the Service quorumwatch-web, put its URL here.
       external_url: http://127.0.0.1:10979
 kind: ConfigMap
@@ -22,16 +24,6 @@ metadata:
     app.kubernetes.io/component: monitoring
     app.kubernetes.io/name: quorumwatch
   name: quorumwatch-HASH
-  namespace: quorumwatch
----
-apiVersion: v1
-data: <dashboards/alerts/*.rules.yml>
-kind: ConfigMap
-metadata:
-  labels:
-    app.kubernetes.io/component: monitoring
-    app.kubernetes.io/name: quorumwatch
-  name: quorumwatch-rules-HASH
   namespace: quorumwatch
 ---
 apiVersion: apps/v1
@@ -75,6 +67,7 @@ spec:
         - --storage.path=/var/lib/quorumwatch
         - --log.level=info
         - --log.format=logfmt
+        - --web.disable-reload
         env:
         - name: QUORUMWATCH_POD
           valueFrom:
@@ -142,9 +135,6 @@ spec:
         - mountPath: /etc/quorumwatch/config
           name: config
           readOnly: true
-        - mountPath: /etc/quorumwatch/rules
-          name: rules
-          readOnly: true
         - mountPath: /var/lib/quorumwatch
           name: state
       enableServiceLinks: false
@@ -169,9 +159,6 @@ spec:
       - configMap:
           name: quorumwatch-HASH
         name: config
-      - configMap:
-          name: quorumwatch-rules-HASH
-        name: rules
       - emptyDir:
           sizeLimit: 256Mi
         name: state
@@ -200,7 +187,17 @@ metadata:
   namespace: quorumwatch
 spec:
   ingress:
-  - ports:
+  - from:
+    - podSelector: {}
+    - namespaceSelector: {}
+      podSelector:
+        matchExpressions:
+        - key: app.kubernetes.io/name
+          operator: In
+          values:
+          - prometheus
+          - prometheus-agent
+    ports:
     - port: http-metrics
       protocol: TCP
   - from:

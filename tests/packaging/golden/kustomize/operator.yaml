@@ -12,7 +12,6 @@ data:
       # Only the replicas feed the dead man's switch.
       watchdog: false
       external_labels:
-        daemon: env:QUORUMWATCH_NODE
         # As on the alerts of Prometheus, because routes and silences may match them.
         prometheus: monitoring/kube-prometheus-stack-prometheus
         job: quorumwatch
@@ -22,15 +21,8 @@ data:
       # All daemons share one warning about a dead host, because each late copy would repeat its notification.
       relabel:
         - {source_labels: [alertname, severity], regex: "QuorumwatchHostUnreachable;warning", target_label: daemon, replacement: ""}
-    causes: {explain: true}
     rules:
-      files: ["/etc/quorumwatch/rules/*.rules.yml"]
       external_url: http://127.0.0.1:10979
-      # Network faults only warn, because a cluster that they harm raises its own critical alert.
-      overrides:
-        QuorumwatchHostPartitioned: {labels: {severity: warning}}
-        QuorumwatchLinkFault: {labels: {severity: warning}}
-        QuorumwatchHeavyPacketLoss: {labels: {severity: warning}}
     alertmanagers:
       - url: http://alertmanager-kube-prometheus-stack-alertmanager-0.alertmanager-operated.monitoring.svc:9093
 kind: ConfigMap
@@ -63,6 +55,7 @@ data:
       node_daemons: [_http-metrics._tcp.quorumwatch.quorumwatch.svc.cluster.local]
     alerting:
       external_labels:
+        # By default, a replica would have the same name as its node's daemon.
         daemon: env:QUORUMWATCH_POD
         # As on the alerts of Prometheus, because routes and silences may match them.
         prometheus: monitoring/kube-prometheus-stack-prometheus
@@ -73,30 +66,13 @@ data:
       # All daemons share one warning about a dead host, because each late copy would repeat its notification.
       relabel:
         - {source_labels: [alertname, severity], regex: "QuorumwatchHostUnreachable;warning", target_label: daemon, replacement: ""}
-    causes: {explain: true}
     rules:
-      files: ["/etc/quorumwatch/rules/*.rules.yml"]
       external_url: http://127.0.0.1:10979
-      # Network faults only warn, because a cluster that they harm raises its own critical alert.
-      overrides:
-        QuorumwatchHostPartitioned: {labels: {severity: warning}}
-        QuorumwatchLinkFault: {labels: {severity: warning}}
-        QuorumwatchHeavyPacketLoss: {labels: {severity: warning}}
     alertmanagers:
       - url: http://alertmanager-kube-prometheus-stack-alertmanager-0.alertmanager-operated.monitoring.svc:9093
 kind: ConfigMap
 metadata:
   name: quorumwatch-clusters-HASH
-  namespace: quorumwatch
----
-apiVersion: v1
-data: <dashboards/alerts/*.rules.yml>
-kind: ConfigMap
-metadata:
-  labels:
-    app.kubernetes.io/component: monitoring
-    app.kubernetes.io/name: quorumwatch
-  name: quorumwatch-rules-HASH
   namespace: quorumwatch
 ---
 apiVersion: apps/v1
@@ -140,6 +116,7 @@ spec:
         - --storage.path=/var/lib/quorumwatch
         - --log.level=info
         - --log.format=logfmt
+        - --web.disable-reload
         env:
         - name: QUORUMWATCH_POD
           valueFrom:
@@ -207,9 +184,6 @@ spec:
         - mountPath: /etc/quorumwatch/config
           name: config
           readOnly: true
-        - mountPath: /etc/quorumwatch/rules
-          name: rules
-          readOnly: true
         - mountPath: /var/lib/quorumwatch
           name: state
       enableServiceLinks: false
@@ -234,9 +208,6 @@ spec:
       - configMap:
           name: quorumwatch-HASH
         name: config
-      - configMap:
-          name: quorumwatch-rules-HASH
-        name: rules
       - emptyDir:
           sizeLimit: 256Mi
         name: state
@@ -265,7 +236,17 @@ metadata:
   namespace: quorumwatch
 spec:
   ingress:
-  - ports:
+  - from:
+    - podSelector: {}
+    - namespaceSelector: {}
+      podSelector:
+        matchExpressions:
+        - key: app.kubernetes.io/name
+          operator: In
+          values:
+          - prometheus
+          - prometheus-agent
+    ports:
     - port: http-metrics
       protocol: TCP
   - from:
@@ -383,6 +364,16 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: quorumwatch-clusters
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  labels:
+    app.kubernetes.io/name: quorumwatch
+    release: kube-prometheus-stack
+  name: quorumwatch-scrapes
+  namespace: quorumwatch
+spec: <dashboards/alerts/scrapes.rules.yml>
 ---
 apiVersion: v1
 kind: Service
@@ -563,9 +554,6 @@ spec:
         - mountPath: /etc/quorumwatch/config
           name: config
           readOnly: true
-        - mountPath: /etc/quorumwatch/rules
-          name: rules
-          readOnly: true
         - mountPath: /var/lib/quorumwatch
           name: state
       enableServiceLinks: false
@@ -606,9 +594,6 @@ spec:
       - configMap:
           name: quorumwatch-clusters-HASH
         name: config
-      - configMap:
-          name: quorumwatch-rules-HASH
-        name: rules
       - emptyDir:
           sizeLimit: 1Gi
         name: state

@@ -45,6 +45,8 @@ config:
   alertmanagers:
     - url: http://alertmanager-0.alertmanager-operated.monitoring.svc:9093
   alerting:
+    mode: shadow
+    prometheus: {url: "http://prometheus-operated.monitoring.svc:9090"}
     external_labels: {cluster: example}
     relabel:
       - {source_labels: [severity], regex: "(.*)", target_label: priority, replacement: "$1"}
@@ -95,7 +97,7 @@ podMonitor:
   endpoint:
     tlsConfig: {ca: {configMap: {name: web-ca, key: ca.crt}}, serverName: quorumwatch}
     basicAuth: {username: {name: web-user, key: name}, password: {name: web-user, key: password}}
-prometheusRule: {enabled: true, labels: {release: kube-prometheus-stack}, namespace: monitoring}
+prometheusRule: {enabled: true, scrapesOnly: false, labels: {release: kube-prometheus-stack}, namespace: monitoring}
 dashboards:
   enabled: true
   labels: {grafana_dashboard: "1", team: storage}
@@ -103,6 +105,7 @@ dashboards:
   namespace: monitoring
 networkPolicy:
   enabled: true
+  prometheusNamespace: monitoring
   httpFrom:
     - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}
       podSelector: {matchLabels: {app.kubernetes.io/name: prometheus}}
