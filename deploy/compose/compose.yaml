@@ -7,6 +7,8 @@ services:
     build:
       context: ../..
       dockerfile: deploy/image/Dockerfile
+    # The label `daemon` of the alerts. Give each daemon its own name, here and in prometheus.yml.
+    hostname: quorumwatch
     command:
       - run
       - --config.file=/etc/quorumwatch/config/quorumwatch.yml

@@ -7,9 +7,6 @@
 # /usr/share/doc/quorumwatch/examples/quorumwatch.example.yml has commented examples. This file is world-readable, so keep secrets out
 # of it. /usr/share/doc/quorumwatch/docs/getting-started.md explains how to give the service a password.
 
-# One alert for a failed host instead of one for each symptom.
-causes: {explain: true}
-
 targets:
   - system: host
     name: localhost

@@ -1,4 +1,4 @@
-"""Alertmanager in the demo: the daemon and Prometheus both load the shipped rules and both send to it; a receiver prints each page."""
+"""Alertmanager in the demo: the daemon and Prometheus both evaluate the built-in rules and both send to it; a receiver prints each page."""
 import os
 import re
 import subprocess
@@ -12,7 +12,6 @@ pages                                   a webhook receiver; the demo prints each
 PORT, PAGES_PORT = 9093, 9095
 # What Prometheus calls the daemon that it scrapes.
 INSTANCE = "quorumwatch"
-RULES = os.path.join(demo.ROOT, "dashboards", "alerts", "*.rules.yml")
 
 
 def alertmanager_config(receiver: str) -> str:
@@ -45,17 +44,15 @@ def daemon_config(shown, overrides="{}"):
     """Both must give an alert the same labels, or it would page twice."""
     return f"""\
 rules:
-  files: ["{RULES}"]
   overrides: {overrides}
   interval: 1s
   scrape_labels: {{job: quorumwatch, instance: {INSTANCE}}}
 alertmanagers: [{{url: "http://{address(shown)}"}}]
-alerting: {{group_label: fault}}
 """
 
 
 def prometheus_config(shown):
-    """Call it after the daemon has started. Only the rules that it exports have the group label."""
+    """Call it after the daemon has started. The rules that it exports have its overrides and its links."""
     exported = os.path.join(demo.FOLDER, "quorumwatch.rules.yml")
     with open(exported, "w", encoding="utf-8") as file:
         subprocess.run([os.path.join(demo.BUILD, "quorumwatch"), "rules", f"--config.file={demo.FOLDER}/quorumwatch.yml"],

@@ -52,7 +52,7 @@ placement: {{peers: [{peers}]}}
 """)
     for name, node in MESH.items():
         demo.lab("run", "--at", node, name, "--", os.path.join(demo.BUILD, "quorumwatch"), "run", f"--config.file={path}",
-                 f"--web.listen-address=0.0.0.0:{demo.DAEMON_PORT}")
+                 f"--web.listen-address=0.0.0.0:{demo.DAEMON_PORT}", f"--storage.path={demo.FOLDER}/{name}-state")
     demo.lab("run", "mesh-throttle", "--", "sh", "-c", _THROTTLE)
 
 

@@ -2,4 +2,3 @@
 # Mount your own file here, or name another with --config.file.
 targets:
   - {system: host, name: localhost}
-causes: {explain: true}

@@ -3,16 +3,12 @@
 targets:
   - {system: host, name: localhost}
 
-# One alert for a failed host instead of one for each symptom.
-causes: {explain: true}
-
 alertmanagers:
   - url: http://alertmanager:9093
 
-# Give each daemon its own name, here and in prometheus.yml, so that none can resolve the alerts of another.
+# As on the alerts of Prometheus, because routes and silences may match them.
 alerting:
-  group_label: fault      # names the fault, for the grouping in alertmanager.yml
-  external_labels: {daemon: quorumwatch, job: quorumwatch, instance: "quorumwatch:10979"}
+  external_labels: {job: quorumwatch, instance: "quorumwatch:10979"}
 
 rules:
   # If you change this URL, also change it in the entrypoint of Prometheus in compose.yaml.
