@@ -18,6 +18,7 @@ dependencies:
   - libbson
   - libpq
   - librdkafka
+  - libutf8proc
   - libxcrypt
   - lz4-c
   - mariadb-connector-c

@@ -6,6 +6,8 @@
 namespace qw {
 
 bool is_letter_or_digit(char32_t value);
+/// strconv.IsPrint: letters, marks, numbers, punctuation, symbols and the ASCII space.
+bool is_printable(char32_t value);
 
 /// strings.ToUpper and strings.ToLower.
 std::string upper_case(std::string_view text);

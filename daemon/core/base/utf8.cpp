@@ -1,39 +1,22 @@
 #include "daemon/core/base/utf8.hpp"
 
+#include <utf8proc.h>
+
+#include <array>
+
 namespace qw {
 namespace {
 
 constexpr char32_t kReplacement = 0xFFFD;
-constexpr char32_t kLargest = 0x10FFFF;
-
-struct Lead {
-  std::size_t size;   // bytes of the whole character; 0: no character starts so
-  char32_t bits;      // the lead byte's share of the value
-  char32_t smallest;  // smaller values are overlong
-};
-
-Lead read_lead(unsigned char byte) {
-  if (byte < 0x80) return {1, byte, 0};
-  if ((byte & 0xE0U) == 0xC0U) return {2, byte & 0x1FU, 0x80};
-  if ((byte & 0xF0U) == 0xE0U) return {3, byte & 0x0FU, 0x800};
-  if ((byte & 0xF8U) == 0xF0U) return {4, byte & 0x07U, 0x10000};
-  return {0, 0, 0};
-}
 
 }  // namespace
 
 CodePoint next_code_point(std::string_view text) {
-  const Lead lead = read_lead(static_cast<unsigned char>(text[0]));
-  if (lead.size == 0 || lead.size > text.size()) return {kReplacement, 1, false};
-  char32_t value = lead.bits;
-  for (std::size_t i = 1; i < lead.size; ++i) {
-    const auto byte = static_cast<unsigned char>(text[i]);
-    if ((byte & 0xC0U) != 0x80U) return {kReplacement, 1, false};
-    value = (value << 6U) | (byte & 0x3FU);
-  }
-  const bool surrogate = value >= 0xD800 && value <= 0xDFFF;
-  if (value < lead.smallest || value > kLargest || surrogate) return {kReplacement, 1, false};
-  return {value, lead.size, true};
+  utf8proc_int32_t value = 0;
+  const auto size =
+      utf8proc_iterate(reinterpret_cast<const utf8proc_uint8_t*>(text.data()), std::ssize(text), &value);
+  if (size <= 0) return {kReplacement, 1, false};
+  return {static_cast<char32_t>(value), static_cast<std::size_t>(size), true};
 }
 
 bool is_control(char32_t value) {
@@ -44,17 +27,9 @@ bool is_control(char32_t value) {
 }
 
 void append_utf8(std::string& out, char32_t value) {
-  const auto c = static_cast<std::uint32_t>(value);
-  const auto tail = [c](unsigned shift) { return static_cast<char>(0x80U | ((c >> shift) & 0x3FU)); };
-  if (c < 0x80) {
-    out += static_cast<char>(c);
-  } else if (c < 0x800) {
-    out += {static_cast<char>(0xC0U | (c >> 6U)), tail(0)};
-  } else if (c < 0x10000) {
-    out += {static_cast<char>(0xE0U | (c >> 12U)), tail(6), tail(0)};
-  } else {
-    out += {static_cast<char>(0xF0U | (c >> 18U)), tail(12), tail(6), tail(0)};
-  }
+  std::array<utf8proc_uint8_t, 4> bytes{};
+  const auto size = utf8proc_encode_char(static_cast<utf8proc_int32_t>(value), bytes.data());
+  out.append(bytes.begin(), bytes.begin() + size);
 }
 
 std::string made_valid(std::string text) {

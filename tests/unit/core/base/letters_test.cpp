@@ -30,5 +30,13 @@ TEST(Letters, AreKnownBeyondAscii) {
     EXPECT_FALSE(is_letter_or_digit(other)) << static_cast<unsigned>(other);
 }
 
+TEST(Letters, ArePrintableAsInGo) {
+  for (const char32_t shown : {U' ', U'~', U'ü', U'\u0301', U'…', U'\U0001F600', U'\U000E0100'})
+    EXPECT_TRUE(is_printable(shown)) << static_cast<unsigned>(shown);
+  for (const char32_t hidden :
+       {U'\n', U'\x7f', U'\u00a0', U'\u00ad', U'\u0378', U'\u0600', U'\u2028', U'\ue000', U'\ufeff'})
+    EXPECT_FALSE(is_printable(hidden)) << static_cast<unsigned>(hidden);
+}
+
 }  // namespace
 }  // namespace qw
