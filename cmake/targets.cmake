@@ -4,9 +4,6 @@
 option(QW_PRECOMPILED_HEADERS "Parse the headers that most files include once" ON)
 
 option(QW_UNITY "Compile several files as one, and precompile the project's own headers: faster from scratch, slower after a change" ON)
-if(DEFINED QW_TOGETHER) # the option's name in 0.2.0
-  set(QW_UNITY ${QW_TOGETHER})
-endif()
 if(QW_UNITY)
   find_program(PYTHON3 python3 HINTS /usr/bin REQUIRED)
 endif()
