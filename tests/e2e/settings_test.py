@@ -66,11 +66,11 @@ class Settings(unittest.TestCase):
         self.start()
 
         until(lambda: self.daemon.get("/target/redis/jobs"), PATIENCE, "the first probe", ignoring=OSError)
-        for warning in ("switches off the page", "only the first matching entry applies", "looks like a glob"):
+        for warning in ("only the first matching entry applies", "looks like a glob"):
             self.assertIn(warning, checked)
             self.expect(self.logged, warning)
         for text in (
-            "switched off by the higher consumer_lag set in consumers[0]",
+            "twice the consumer_lag set in consumers[0]",
             "it matches pay-fraud on orders, but consumers[0] comes first",
             "it matches no consumer group or queue",
         ):

@@ -4,6 +4,7 @@
 
 #include "daemon/app/settings/checks.hpp"
 #include "daemon/core/model/effective_thresholds.hpp"
+#include "daemon/core/model/queue_facts.hpp"
 
 namespace qw::settings {
 namespace {
@@ -15,18 +16,6 @@ const config::RuleOverride* override_of(const config::RulesOptions& rules, std::
       return &found->second;
   }
   return nullptr;
-}
-
-void check_switched_off_page(const Setting& written, const Thresholds& effective, LagThresholds pair) {
-  const auto inherited = effective.switched_off(pair.critical);
-  if (!inherited) return;
-  const auto& warning = spec_of(pair.warning);
-  const auto& critical = spec_of(pair.critical);
-  written[warning.key].warn(fmt::format(
-      "{} is above the inherited {} of {}, which switches off the page {}; set {} here to a higher value to "
-      "keep the page, or to '{}' to confirm",
-      print_threshold(warning, effective.effective(pair.warning)), critical.key,
-      print_threshold(critical, *inherited), critical.alert, critical.key, kNeverThreshold));
 }
 
 }  // namespace
@@ -55,10 +44,6 @@ void check_thresholds(const Setting& written, const Thresholds& effective, std::
                       "this threshold; remove one of the two",
                       spec.alert));
     }
-  }
-  for (const auto& pair : kLagThresholds) {
-    if (applies(pair.critical) && !is_disabled(pair.critical))
-      check_switched_off_page(written, effective, pair);
   }
 }
 

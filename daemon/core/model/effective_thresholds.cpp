@@ -42,9 +42,9 @@ EffectiveThreshold threshold_of_entry(const Tuning& tuning, const ConsumerTuning
   EffectiveThreshold out{.value = set.effective(which), .origin = describe_level(set.level_of(which), path)};
   if (which == Threshold::no_leader && !set[which]) out.origin = "derived from the system's failover time";
   for (const auto& [warning, critical] : kLagThresholds) {
-    if (critical != which || !set.switched_off(critical)) continue;
-    out.origin = fmt::format("switched off by the higher {} {}", spec_of(warning).key,
-                             describe_level(set.level_of(warning), path));
+    if (critical != which || !set.is_raised(critical)) continue;
+    out.origin =
+        fmt::format("twice the {} {}", spec_of(warning).key, describe_level(set.level_of(warning), path));
   }
   return out;
 }

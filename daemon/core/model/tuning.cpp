@@ -35,7 +35,7 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
      .key = "replication_lag_critical",
      .alert = "QuorumwatchReplicationLagLong",
      .doc = "Replication lag above which QuorumwatchReplicationLagLong pages, or `never`. A higher "
-            "`replication_lag` at a more specific level also switches the page off, with a warning.",
+            "`replication_lag` at a more specific level raises it to twice that value.",
      .metric = metric::kReplicationLagSeconds,
      .family = threshold_family(
          metric::kThresholdReplicationLagCriticalSeconds,
@@ -57,7 +57,7 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
      .alert = "QuorumwatchConsumerLagLong",
      .doc = "Consumer lag above which QuorumwatchConsumerLagLong pages, or `never`, which is the default. A "
             "higher "
-            "`consumer_lag` at a more specific level also switches the page off, with a warning.",
+            "`consumer_lag` at a more specific level raises it to twice that value.",
      .metric = metric::kConsumerLagSeconds,
      .family =
          threshold_family(metric::kThresholdConsumerLagCriticalSeconds,
@@ -163,10 +163,10 @@ Thresholds Thresholds::over(const Thresholds& parent, ThresholdLevel level) cons
   for (std::size_t i = 0; i < kLagThresholds.size(); ++i) {
     const auto [warning, critical] = kLagThresholds[i];
     if (!(*this)[warning] && !(*this)[critical]) continue;
-    if (const auto disabled = std::exchange(out.disabled_[i], std::nullopt)) out[critical] = disabled;
+    if (const auto unraised = std::exchange(out.unraised_[i], std::nullopt)) out[critical] = unraised;
     if ((*this)[critical] || (*this)[warning] <= out.effective(critical)) continue;
-    out.disabled_[i] = out.effective(critical);
-    out[critical] = kNoThreshold;
+    out.unraised_[i] = out.effective(critical);
+    out[critical] = 2 * effective(warning);
   }
   for (std::size_t i = 0; i < kThresholds; ++i) {
     if (!values_[i]) continue;
@@ -176,11 +176,11 @@ Thresholds Thresholds::over(const Thresholds& parent, ThresholdLevel level) cons
   return out;
 }
 
-std::optional<double> Thresholds::switched_off(Threshold critical) const {
+bool Thresholds::is_raised(Threshold critical) const {
   for (std::size_t i = 0; i < kLagThresholds.size(); ++i) {
-    if (kLagThresholds[i].critical == critical) return disabled_[i];
+    if (kLagThresholds[i].critical == critical) return unraised_[i].has_value();
   }
-  return std::nullopt;
+  return false;
 }
 
 bool ConsumerTuning::matches(std::string_view group, std::string_view topic_name) const {

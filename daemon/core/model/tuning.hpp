@@ -75,19 +75,19 @@ class Thresholds {
   /// The value that is set, or the default. Infinite if there is neither.
   double effective(Threshold which) const;
   /// These thresholds, which are set at `level`, on top of `parent`. A warning threshold above the inherited
-  /// critical one makes the critical one infinite, because lag that is declared acceptable must not page.
+  /// critical one raises that to twice the warning's, because lag that is declared acceptable must not page.
   Thresholds over(const Thresholds& parent, ThresholdLevel level) const;
   /// As it was passed to over().
   ThresholdLevel level_of(Threshold which) const { return levels_[static_cast<std::size_t>(which)]; }
-  /// The inherited value of a critical threshold that over() made infinite.
-  std::optional<double> switched_off(Threshold critical) const;
+  /// Whether over() has raised this critical threshold.
+  bool is_raised(Threshold critical) const;
   bool operator==(const Thresholds&) const = default;
 
  private:
   std::array<std::optional<double>, kThresholds> values_;
   std::array<ThresholdLevel, kThresholds> levels_{};
-  /// Critical thresholds that over() made infinite. They apply again below a lower warning threshold.
-  std::array<std::optional<double>, kLagThresholds.size()> disabled_;
+  /// The critical thresholds before over() raised them. They apply again below a lower warning threshold.
+  std::array<std::optional<double>, kLagThresholds.size()> unraised_;
 };
 
 /// One entry of `consumers`.

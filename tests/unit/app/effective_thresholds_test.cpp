@@ -48,7 +48,7 @@ TEST(EffectiveThresholds, ListEachValueWithItsOriginAndItsGroups) {
                 "consumer_lag 10m (built-in default) shop on orders",
                 "consumer_lag 6h (set in consumers[1]) nightly on orders",
                 "consumer_lag_critical 15m (set for the target) fraud on orders, shop on orders",
-                "consumer_lag_critical never (switched off by the higher consumer_lag set in consumers[1]) "
+                "consumer_lag_critical 12h (twice the consumer_lag set in consumers[1]) "
                 "nightly on orders",
                 "retention_margin 1h (built-in default) fraud on orders, nightly on orders, shop on orders",
                 "rebalances 3 (set in consumers[2]) fraud", "rebalances 10 (built-in default) nightly, shop",

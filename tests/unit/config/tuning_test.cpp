@@ -47,14 +47,14 @@ TEST(Tuning, TheMostSpecificValueAndTheFirstMatchWin) {
   EXPECT_EQ(tuning.thresholds_of("fortnight", "orders")[consumer_lag], 30) << "patterns are anchored";
 }
 
-TEST(Tuning, AcceptedLagDoesNotPageByAnInheritedThreshold) {
+TEST(Tuning, AHigherWarningRaisesAnInheritedPageToTwiceItsThreshold) {
   const auto target = tuned_lake(
       "thresholds: {consumer_lag_critical: 2m, replication_lag: 1h}, consumers: ["
       "{match: nightly, thresholds: {consumer_lag: 6h}}, {match: mail, thresholds: {consumer_lag: 1m}}]");
   const auto& tuning = *target.common.tuning;
-  EXPECT_TRUE(std::isinf(tuning.thresholds_of("nightly", "t").effective(consumer_lag_critical)));
+  EXPECT_EQ(tuning.thresholds_of("nightly", "t")[consumer_lag_critical], 12 * 3600);
   EXPECT_EQ(tuning.thresholds_of("mail", "t")[consumer_lag_critical], 120);
-  EXPECT_TRUE(std::isinf(tuning.thresholds.effective(replication_lag_critical)));
+  EXPECT_EQ(tuning.thresholds[replication_lag_critical], 2 * 3600);
 
   const auto strict =
       tuned_lake("thresholds: {replication_lag: 5s}", "defaults: {thresholds: {replication_lag: 1h}}");

@@ -107,7 +107,7 @@ TEST_F(ExplainSummary, FollowsAnAlertFromPendingToFiring) {
               AllOf(StartsWith("Full is not firing: `used` is 9"), HasSubstr("to be above")));
 }
 
-TEST_F(ExplainSummary, SaysThatAPageIsSwitchedOffOrWasNeverSet) {
+TEST_F(ExplainSummary, SaysThatAPageWasRaisedOrNeverSet) {
   load("Long", "quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_critical_seconds");
   add("quorumwatch_consumer_lag_seconds", "a", "900");
   EXPECT_THAT(
@@ -118,12 +118,10 @@ TEST_F(ExplainSummary, SaysThatAPageIsSwitchedOffOrWasNeverSet) {
   load("Long",
        "quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds");
   add("quorumwatch_replication_lag_seconds", "a", "900");
-  add("quorumwatch_threshold_replication_lag_critical_seconds", "a", "Inf");
+  add("quorumwatch_threshold_replication_lag_critical_seconds", "a", "2400");
   configure("a", Threshold::replication_lag, 1200);
-  EXPECT_THAT(
-      sentence("", 1),
-      HasSubstr(
-          "never (replication_lag_critical, switched off by the higher replication_lag set for the target)"));
+  EXPECT_THAT(sentence("", 1),
+              HasSubstr("40m (replication_lag_critical, twice the replication_lag set for the target)"));
 }
 
 TEST_F(ExplainSummary, NamesTheConditionThatRemovesASeries) {
