@@ -12,6 +12,7 @@
 #include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/files/records.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "daemon/history/recording/fact_fields.hpp"
 #include "daemon/history/recording/writer.hpp"
 
@@ -20,6 +21,12 @@ namespace {
 
 /// A group or topic of 100,000 partitions takes 4 MB.
 constexpr std::size_t kLongestLine = 32U << 20U;
+/// Of the decoded facts, because a short text can stand for a large element.
+constexpr std::size_t kMaxRoundBytes = 96U << 20U;
+
+std::string describe_full_round() {
+  return fmt::format("the probe round exceeds the limit of {} MiB", kMaxRoundBytes >> 20U);
+}
 
 /// Returns the part before the separator, and removes both from `text`.
 std::string_view take_until(std::string_view& text, char separator) {
@@ -29,6 +36,11 @@ std::string_view take_until(std::string_view& text, char separator) {
   return part;
 }
 
+/// A reading of any other removed metric is dropped, because the other facts of its round raise its alerts.
+std::string_view current_name_of(std::string_view recorded) {
+  return recorded == metric::kGossipDisputedMembers ? metric::kMembersUnseen : recorded;
+}
+
 /// The fields of one fact, read as Line in writer.cpp writes them.
 class Fields {
  public:
@@ -36,6 +48,14 @@ class Fields {
     SteadyTime steady;
     WallTime wall;
     const std::function<const MetricFamily*(std::string_view)>* find_family = nullptr;
+    mutable std::size_t decoded_bytes = 0;  ///< of the current probe round
+
+    bool is_full() const { return decoded_bytes > kMaxRoundBytes; }
+    /// Returns whether the bytes fit.
+    bool add(std::size_t bytes) const {
+      decoded_bytes += bytes;
+      return !is_full();
+    }
   };
   Fields(std::string_view text, const Base& base, std::size_t depth = 0)
       : rest_(text), base_(base), depth_(depth) {}
@@ -53,11 +73,11 @@ class Fields {
     if (const auto written = next(name)) value = percent_decode_leniently(*written);
   }
   void family(std::string_view name, const MetricFamily*& value) {
-    if (const auto written = next(name)) value = (*base_.find_family)(*written);
+    if (const auto written = next(name)) value = (*base_.find_family)(current_name_of(*written));
   }
   void labels(std::string_view name, std::vector<std::pair<std::string, std::string>>& value) {
     auto written = next(name);
-    while (written && !written->empty()) {
+    while (written && !written->empty() && base_.add(sizeof(value[0]))) {
       auto pair = take_until(*written, kBetweenElements[0]);
       const auto label = take_until(pair, kBetweenFields[0]);
       value.emplace_back(percent_decode_leniently(label), percent_decode_leniently(pair));
@@ -145,6 +165,7 @@ class Fields {
   bool get(std::string_view text, std::vector<T>& value) const {
     bool good = true;
     do {
+      if (!base_.add(sizeof(T))) return false;
       good = get(take_until(text, kBetweenElements[depth_]), value.emplace_back()) && good;
     } while (!text.empty());
     return good;
@@ -175,6 +196,17 @@ T blank() {
 template <>
 Unanswered blank() {
   return {.member = {}, .asked = {}, .error = Error(ErrorKind::internal, "")};
+}
+
+/// Releases up to 0.7.0 recorded the server's message for a failed applier, which can quote rows. Later ones
+/// record "error NUMBER: ...".
+void withhold_applier_messages(WriterState& state) {
+  for (auto& channel : state.channels) {
+    std::string_view rest = channel.error;
+    const bool is_numbered = take_until(rest, ' ') == "error" && parse_uint64(take_until(rest, ':'));
+    if (!channel.applies && !channel.error.empty() && !is_numbered)
+      channel.error = "the server's message is withheld, because it may quote data";
+  }
 }
 
 /// Releases up to 0.2.0 did not record which members responded. They took any of these facts for a response.
@@ -240,6 +272,7 @@ struct Reader::Impl {
     if (word == "round") return read_head(rest);
     if (!now) return "the line is outside a probe round";
     if (word == "traits") return read_fields(rest, now->round.facts->traits);
+    if (base.is_full()) return describe_full_round();
     if (word == "look") {
       end_poll();
       return read_fields(rest, now->round.looks.emplace_back());
@@ -257,8 +290,8 @@ struct Reader::Impl {
   template <class T>
   std::string read_fields(std::string_view text, T& into) {
     Fields io(text, base);
-    fields(io, into);
-    return io.problem();
+    if (base.add(sizeof(T) + text.size())) fields(io, into);
+    return base.is_full() ? describe_full_round() : io.problem();
   }
   template <class Fact>
   std::string read_fact(std::string_view text, std::vector<Fact>& list) {
@@ -266,8 +299,11 @@ struct Reader::Impl {
     // Strings and nested lists take up to twice as much as their text.
     now->bytes += sizeof(Fact) + 2 * text.size();
     if (now->bytes > parts.most_bytes) return "";
+    // Releases up to 0.7.0 wrote this last field.
+    if constexpr (std::same_as<Fact, Grant>) text = text.substr(0, text.find(" value_hash="));
     auto fact = blank<Fact>();
     auto problem = read_fields(text, fact);
+    if constexpr (std::same_as<Fact, WriterState>) withhold_applier_messages(fact);
     bool known_fact = problem.empty();
     if constexpr (std::same_as<Fact, Reading>) known_fact = known_fact && fact.family != nullptr;
     if (known_fact) list.push_back(std::move(fact));
@@ -284,6 +320,7 @@ struct Reader::Impl {
 
   std::string read_head(std::string_view text) {
     end_round();
+    base.decoded_bytes = 0;
     Head head;
     base.steady = SteadyTime();
     base.wall = WallTime();

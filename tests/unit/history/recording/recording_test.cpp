@@ -146,6 +146,27 @@ TEST(Recording, TheResponseIsInferredInRoundsOfEarlierReleases) {
   EXPECT_EQ(all[1].round.facts->unanswered.at(0).error, Error(ErrorKind::refused, ""));
 }
 
+TEST(Recording, RemovedMetricsAndFieldsOfEarlierReleasesAreRead) {
+  static constexpr MetricFamily kUnseen{"quorumwatch_members_unseen", MetricType::gauge, "x", "member"};
+  std::vector<Recorded> all;
+  Reader reader(
+      {.find_family = [](std::string_view name) { return name == kUnseen.name ? &kUnseen : nullptr; },
+       .take = [&all](Recorded recorded) { all.push_back(std::move(recorded)); }});
+  reader.add(
+      "quorumwatch-recording 1\nrun began=1\nround system=consul target=t number=1\nlook\n"
+      "grant value_hash=0123abcd\n"
+      "reading family=quorumwatch_gossip_disputed_members labels=member:a value=2\n"
+      "reading family=quorumwatch_postgres_hidden labels=member:a,part:senders value=1\nend\n");
+  reader.end();
+
+  EXPECT_EQ(reader.outcome().problem, "");
+  const auto& facts = *all.at(0).round.facts;
+  EXPECT_EQ(facts.grants.size(), 1U);
+  ASSERT_EQ(facts.readings.size(), 1U);
+  EXPECT_EQ(facts.readings[0].family, &kUnseen);
+  EXPECT_EQ(facts.readings[0].value, 2);
+}
+
 TEST(Recording, AFailedRoundWithReadingsStaysFailed) {
   Facts facts;
   facts.readings.emplace_back().family = &kFamily;
