@@ -54,14 +54,24 @@ void override_fields(Fields& fields, RuleOverride& change) {
   }
 }
 
+void runbook_url(Fields& fields, std::string& url) {
+  fields.optional("runbook_url", &url,
+                  "The URL under which you keep your own runbooks. Each built-in alert then links to this "
+                  "URL, followed by a slash and the alert's name. By default, it links to the daemon.");
+  const bool is_url = (url.starts_with("http://") || url.starts_with("https://")) &&
+                      url.find_first_of(" \t\r\n\"'{}") == std::string::npos;
+  fields.check("runbook_url", url.empty() || is_url,
+               "expected an address such as https://wiki.example/runbooks, without spaces, quotes or braces");
+  while (url.ends_with('/')) url.pop_back();
+}
+
 void section(Fields& fields, RulesOptions& options) {
-  if (fields.is_set("files")) options.builtin = false;
-  fields.optional(
-      "builtin", &options.builtin,
-      "Whether to evaluate the built-in rules. If `files` is set, the default is false; set it to "
-      "true to evaluate both.");
+  fields.optional("builtin", &options.builtin,
+                  "Whether to evaluate the built-in rules. If false, only `files` are evaluated.");
   fields.optional("files", &options.files,
-                  "Prometheus rule files. File names may contain the wildcards `*` and `?`.");
+                  "Prometheus rule files to evaluate in addition to the built-in rules. A group or an alert "
+                  "replaces the built-in one of the same name. File names may contain the wildcards `*` and "
+                  "`?`.");
   fields.named("overrides", "Changes to built-in or loaded alerts, by alert name.",
                "The name of an alert. An unknown name is an error.",
                [&options](const Fields::Name& name, Fields& keys) {
@@ -97,11 +107,13 @@ void section(Fields& fields, RulesOptions& options) {
   const auto host = url.find("//") + 2;
   if (const auto at = url.rfind('@', url.find('/', host)); at != std::string::npos && at >= host)
     url.erase(host, at + 1 - host);
+  runbook_url(fields, options.runbook_url);
 }
 
 }  // namespace
 
 void expand_label_values(Fields& fields, std::string_view key, std::map<std::string, std::string>& labels) {
+  if (!fields.has_environment()) return;
   for (auto& [name, value] : labels) {
     auto found = label_value(value);
     fields.check(key, found.has_value(), found ? "" : fmt::format("{}: {}", name, found.error().message()));

@@ -26,7 +26,8 @@ struct RulesOptions {
   Nanoseconds history = std::chrono::minutes(5);
   std::string external_url;                          ///< empty: http://HOST:PORT of the daemon
   std::map<std::string, std::string> scrape_labels;  ///< as they are used: without any env:NAME
-  bool builtin = true;  ///< as it is used: if the key is omitted, true unless `files` is set
+  bool builtin = true;
+  std::string runbook_url = {};  ///< without a final slash; empty for the daemon's own runbooks
   std::map<std::string, RuleOverride> overrides = {};  ///< by alert name
   bool operator==(const RulesOptions&) const = default;
 };

@@ -95,7 +95,7 @@ class AlertState(unittest.TestCase):
         self.addCleanup(lambda: [self.kill(daemon) for daemon in list(self.running)])
         url = f"http://127.0.0.1:{self.alertmanager.server.server_port}"
         with open(self.path("quorumwatch.yml"), "w") as out:
-            out.write("targets: []\nrules: {files: [rules.yml], interval: 500ms}\n"
+            out.write("targets: []\nrules: {builtin: false, files: [rules.yml], interval: 500ms}\n"
                       f"alertmanagers: [{{url: '{url}'}}]\nalerting: {{watchdog: false}}\n")
 
     def path(self, name):

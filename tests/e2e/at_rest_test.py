@@ -37,7 +37,10 @@ class AtRest(unittest.TestCase):
     def test_chores_and_rules_share_their_wake_ups(self):
         # The host would wake it for each connection that anything on this machine closes.
         daemon = self.start(
-            {"rules": {"files": [os.path.join(ROOT, "dashboards/alerts/leadership.rules.yml")]}, "targets": []}
+            {
+                "rules": {"builtin": False, "files": [os.path.join(ROOT, "dashboards/alerts/leadership.rules.yml")]},
+                "targets": [],
+            }
         )
         until(lambda: daemon.metric("quorumwatch_rule_group_iterations_total") > 0, 20, "no rule was evaluated")
         before, beats = wake_ups(daemon), daemon.metric("quorumwatch_event_loop_lag_seconds_count")

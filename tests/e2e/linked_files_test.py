@@ -82,7 +82,7 @@ class LinkedFiles(unittest.TestCase):
             {
                 "defaults": {"interval": "2s"},
                 "target_files": ["targets.yml"],
-                "rules": {"files": ["rules.yml"], "interval": "1s"},
+                "rules": {"builtin": False, "files": ["rules.yml"], "interval": "1s"},
                 "targets": [
                     {"system": "certificates", "name": "served", "members": {"files": ["members.yml"]}, "tls": TLS}
                 ],

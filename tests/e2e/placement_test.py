@@ -112,7 +112,7 @@ defaults: {{interval: {INTERVAL}s, timeout: 500ms}}
 placement: {{peers: [{peers}], interval: {INTERVAL}s}}
 targets:
 {targets}  - {{system: host, name: here}}
-rules: {{files: [rules.yml], interval: 1s, scrape_labels: {{job: quorumwatch, instance: "{node}"}}}}
+rules: {{builtin: false, files: [rules.yml], interval: 1s, scrape_labels: {{job: quorumwatch, instance: "{node}"}}}}
 alertmanagers:
   - url: http://{cls.here}:{ALERTMANAGER}
   - url: http://{cls.here}:{cls.sink.server.server_port}

@@ -116,7 +116,10 @@ class Guide(unittest.TestCase):
         rules = [{"record": name, "expr": "vector(1)"} for name in names]
         (self.folder / "rules.yml").write_text(json.dumps({"groups": [{"name": "recorded", "rules": rules}]}))
         self.configure(
-            {"targets": [], "rules": {"files": ["rules.yml"], "interval": "1s", "scrape_labels": {"job": "a"}}}
+            {
+                "targets": [],
+                "rules": {"builtin": False, "files": ["rules.yml"], "interval": "1s", "scrape_labels": {"job": "a"}},
+            }
         )
         daemon = self.start_daemon()
         until(lambda: daemon.metric("team:own"), PATIENCE, "the user's own series")

@@ -46,7 +46,7 @@ class Report(unittest.TestCase):
         with open(os.path.join(cls.folder, "q.yml"), "w") as out:
             out.write(f"defaults: {{interval: {INTERVAL}s, timeout: 800ms}}\n".replace(".0s", "s")
                       + f"targets:\n  - {{system: redis, name: sessions, members: {members}, sentinels: {sentinels}}}\n"
-                      + "rules: {files: [r.rules.yml], interval: 500ms, scrape_labels: {job: quorumwatch}}\n")
+                      + "rules: {builtin: false, files: [r.rules.yml], interval: 500ms, scrape_labels: {job: quorumwatch}}\n")
         with open(os.path.join(cls.folder, "r.rules.yml"), "w") as out:
             json.dump({"groups": [{"name": "g", "rules": [
                 {"alert": "LinkDown", "expr": "quorumwatch_replication_link_up == 0",

@@ -24,7 +24,9 @@ class SlowRules(unittest.TestCase):
             {"name": "pages", "rules": [{"alert": "QuorumwatchBroken", "expr": "vector(1)", "annotations": texts}]},
         ]
         (directory / "rules.yml").write_text(json.dumps({"groups": groups}))
-        (directory / "config.yml").write_text(json.dumps({"targets": [], "rules": {"files": ["rules.yml"]}}))
+        (directory / "config.yml").write_text(
+            json.dumps({"targets": [], "rules": {"builtin": False, "files": ["rules.yml"]}})
+        )
         daemon = LocalDaemon(directory, directory / "config.yml")
         self.addCleanup(daemon.stop)
 

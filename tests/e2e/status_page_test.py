@@ -94,7 +94,7 @@ targets:
   - {{system: nodes, name: mesh, members: [{hosts}], methods: [tcp], tcp_port: 2380}}
   - {{system: redis, name: sessions, members: ["127.0.0.1:{dead}"]}}
   - {{system: redis, name: hostile, members: ["127.0.0.1:{hostile_server()}"]}}
-rules: {{files: [test.rules.yml], interval: 1s}}
+rules: {{builtin: false, files: [test.rules.yml], interval: 1s}}
 """)
     with socket.create_server(("127.0.0.1", 0)) as listener:
         port = listener.getsockname()[1]
@@ -364,7 +364,7 @@ def many_open_pages_are_all_updated(url):
 def open_stream(url):
     address = urllib.parse.urlsplit(url)
     stream = socket.create_connection((address.hostname, address.port))
-    stream.sendall(b"GET /events?since=0 HTTP/1.1\r\nHost: h\r\nAccept: text/event-stream\r\n\r\n")
+    stream.sendall(b"GET /events?since=0 HTTP/1.1\r\nHost: localhost\r\nAccept: text/event-stream\r\n\r\n")
     head = b""
     while b"\r\n\r\n" not in head:
         head += stream.recv(4096)

@@ -33,7 +33,7 @@ class Watching(Pasting):
         self.shell(f"cp {ROOT}/dashboards/alerts/*.rules.yml .; mkdir -p -m 777 {name}-state")
         self.write(
             "quorumwatch.yml",
-            f"defaults: {{interval: {interval}}}\nrules: {{files: ['*.rules.yml'], interval: 1s}}\ntargets:\n{targets}",
+            f"defaults: {{interval: {interval}}}\nrules: {{builtin: false, files: ['*.rules.yml'], interval: 1s}}\ntargets:\n{targets}",
         )
         self.shell("./quorumwatch check --config.file=quorumwatch.yml")
         started = self.lab(

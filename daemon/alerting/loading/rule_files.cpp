@@ -5,6 +5,7 @@
 #include <glob.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <cerrno>
 #include <set>
 #include <string_view>
@@ -13,7 +14,10 @@
 #include "config/files.hpp"
 #include "daemon/alerting/loading/rule_overrides.hpp"
 #include "daemon/alerting/rules/builtin_rules.hpp"
+#include "daemon/alerting/rules/fingerprint.hpp"
+#include "daemon/alerting/rules/links.hpp"
 #include "daemon/alerting/rules/scraped_series.hpp"
+#include "daemon/alerting/rules/shipped_fault.hpp"
 
 namespace qw {
 namespace {
@@ -25,18 +29,60 @@ std::vector<std::string> patterns_of(const config::Config& config) {
 }
 
 rules::RuleFile read_rules_for(RulesFor evaluator, std::string_view text, const std::string& file) {
-  return evaluator == RulesFor::daemon ? rules::read_rule_file(text, file)
-                                       : rules::read_rule_file_for_prometheus(text, file);
+  if (evaluator == RulesFor::daemon) return rules::read_rule_file(text, file);
+  auto out = rules::read_rule_file_for_prometheus(text, file);
+  if (out.problems.empty()) std::ranges::for_each(out.groups, rules::remove_shipped_fault);
+  return out;
 }
 
-void add_builtin_rules(LoadedRules& into, RulesFor evaluator) {
+/// A loaded group replaces the built-in group of its name, and a loaded alert the built-in alerts of its
+/// name.
+void add_builtin_rules(LoadedRules& into, RulesFor evaluator, const std::string& runbook_url) {
+  const auto loaded_alerts = alert_names(into.groups);
+  const auto is_replaced = [&loaded_alerts](const rules::RulePtr& rule) {
+    return rule->alerting && loaded_alerts->contains(rule->name);
+  };
   std::vector<rules::RuleGroup> groups;
   for (const auto& [name, text] : builtin_rule_files()) {
-    auto read = read_rules_for(evaluator, text, fmt::format("builtin/{}", name));
+    const auto linked = runbook_url.empty() ? std::string(text)
+                                            : boost::replace_all_copy(
+                                                  std::string(text),
+                                                  fmt::format("{}runbooks", rules::kAnyDaemon), runbook_url);
+    auto read = read_rules_for(evaluator, linked, fmt::format("builtin/{}", name));
     std::ranges::move(read.problems, std::back_inserter(into.problems));
-    std::ranges::move(read.groups, std::back_inserter(groups));
+    for (auto& group : read.groups) {
+      if (std::ranges::count(into.groups, group.name, &rules::RuleGroup::name) > 0) continue;
+      if (std::erase_if(group.rules, is_replaced) > 0) group.fingerprint = rules::fingerprint_of(group);
+      if (!group.rules.empty()) groups.push_back(std::move(group));
+    }
   }
   into.groups.insert(into.groups.begin(), groups.begin(), groups.end());
+}
+
+/// The recording rules with which Prometheus holds the built-in pages.
+std::vector<rules::RulePtr> builtin_scraped_series() {
+  std::vector<rules::RulePtr> out;
+  for (const auto& [name, text] : builtin_rule_files()) {
+    const auto file = rules::read_rule_file_for_prometheus(text, std::string(name));
+    for (const auto& group : file.groups) {
+      std::ranges::copy_if(group.rules, std::back_inserter(out),
+                           [](const auto& rule) { return rule->name.starts_with(rules::kScrapedPrefix); });
+    }
+  }
+  return out;
+}
+
+/// A page that was copied from a shipped file reads series that only Prometheus records. Without their
+/// sources, it would replace the built-in page and never fire.
+void inline_builtin_scraped_series(std::vector<rules::RuleGroup>& groups) {
+  const auto reads_scraped = [](const auto& rule) { return rule->text.contains(rules::kScrapedPrefix); };
+  std::vector<rules::RulePtr> recorded;
+  for (auto& group : groups) {
+    if (std::ranges::none_of(group.rules, reads_scraped)) continue;
+    if (recorded.empty()) recorded = builtin_scraped_series();
+    group.rules.insert(group.rules.begin(), recorded.begin(), recorded.end());
+    rules::inline_scraped_series(group);
+  }
 }
 
 int abort_unless_absent(const char* /*directory*/, int error) {
@@ -146,7 +192,8 @@ LoadedRules load_rules(const config::Config& config, RulesFor evaluator) {
     problem.column = 1;
     problem.path = "rules.files";
   }
-  if (config.rules.builtin) add_builtin_rules(out, evaluator);
+  if (evaluator == RulesFor::daemon && out.problems.empty()) inline_builtin_scraped_series(out.groups);
+  if (config.rules.builtin) add_builtin_rules(out, evaluator, config.rules.runbook_url);
   // An override may name an alert in a file that failed to load.
   if (out.problems.empty()) out.problems = apply_overrides(config, out.groups);
   return rules_for(evaluator, std::move(out));
@@ -155,16 +202,14 @@ LoadedRules load_rules(const config::Config& config, RulesFor evaluator) {
 std::vector<config::Problem> rule_warnings(const config::Config& config,
                                            const std::vector<rules::RuleGroup>& groups) {
   auto out = rules::find_duplicate_rules(groups);
-  for (auto& duplicate : out)
-    duplicate.text +=
-        "; both are evaluated, so remove one, or tune the original with thresholds or rules.overrides";
+  for (auto& duplicate : out) duplicate.text += "; both are evaluated, so remove one";
   if (!config.alerting.alertmanagers.empty() && alert_names(groups)->empty()) {
     out.push_back({.file = config.file,
                    .line = 0,
                    .column = 0,
                    .path = "",
                    .text = "Alertmanagers are configured but no alerting rules are loaded, so no fault will "
-                           "send an alert; set rules.builtin: true"});
+                           "send an alert; remove rules.builtin: false"});
   }
   return out;
 }

@@ -21,14 +21,29 @@ namespace {
 
 constexpr std::string_view kPrefix = "Quorumwatch";
 
+/// Alerts of release 0.7.0, and the alerts that report their faults.
+constexpr std::pair<std::string_view, std::string_view> kRemovedAlerts[] = {
+    {"GossipViewsDiffer", "ViewsDiffer"},
+    {"GroupSplit", "SplitBrain"},
+    {"MetadataSplit", "SplitBrain"},
+    {"NoMajority", "QuorumLost"},
+    {"ReplicationHidden", "MonitoringIncomplete"}};
+
 std::string explain_unknown_alert(const std::string& name, const std::vector<std::string_view>& known) {
   if (name == notify::kWatchdog || name == notify::kWatchdog.substr(kPrefix.size()))
     return fmt::format("{} is not a rule; use alerting.watchdog or alerting.relabel", name);
-  if (known.empty()) return "no alerting rules are loaded; remove the override, or set rules.builtin: true";
+  if (known.empty()) return "no alerting rules are loaded; remove the override, or rules.builtin: false";
   // Compare without the common prefix. It is often omitted, and it would make all short names look alike.
   const auto stem = [](std::string_view alert) {
     return alert.starts_with(kPrefix) ? alert.substr(kPrefix.size()) : alert;
   };
+  for (const auto& [removed, replacement] : kRemovedAlerts) {
+    if (stem(name) != removed) continue;
+    return fmt::format(
+        "the alert {0}{1} was replaced by {0}{2}, which also covers other systems; remove the override, or "
+        "move it to that alert",
+        kPrefix, removed, replacement);
+  }
   std::vector<std::string_view> stems(known.size());
   std::ranges::transform(known, stems.begin(), stem);
   auto near = nearest(stem(name), stems);

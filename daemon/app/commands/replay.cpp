@@ -210,7 +210,7 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   ReplayedAlerts replayed;
   replay::OnAlerts on_alerts;
   if (flags.sends) {
-    auto options = notify_options(inputs.config.alerting, host_name());
+    auto options = notify_options(inputs.config);
     if (!options) {
       err << fmt::format("quorumwatch: {}\n", options.error().message());
       return kBadUsage;

@@ -11,14 +11,6 @@
 namespace qw::settings {
 namespace {
 
-void check_rule_files(const Setting& rules, const config::RulesOptions& options, const AlertNames& alerts) {
-  // The files may be the shipped ones.
-  if (rules["builtin"] || options.files.empty() || alerts.contains("QuorumwatchTargetDown")) return;
-  rules["files"].warn(
-      "rules.files switches off the built-in alerts; set rules.builtin to true to keep them, or to false to "
-      "confirm");
-}
-
 /// Users may have severities of their own, so only a near miss is reported.
 void check_severity(const Setting& severity) {
   constexpr std::string_view kRouted[] = {"critical", "warning"};
@@ -85,7 +77,6 @@ void check_login(const Setting& endpoint) {
 }  // namespace
 
 void check_alerting(const Setting& root, const config::Config& config, const AlertNames& alerts) {
-  check_rule_files(root["rules"], config.rules, alerts);
   check_overrides(root["rules"]["overrides"], config.rules);
   const auto alerting = root["alerting"];
   check_relabel(alerting["relabel"], config.alerting, alerts);

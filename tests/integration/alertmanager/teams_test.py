@@ -28,6 +28,7 @@ targets:
     consumers:
       - {{match: 'nightly-.*', thresholds: {{consumer_lag: 6h, consumer_lag_critical: 7h}}, consumer_window: 26h, labels: {{team: data}}}}
 rules:
+  builtin: false
   files: ["{root}/dashboards/alerts/consumers.rules.yml"]
   interval: 1s
   scrape_labels: {{job: quorumwatch, instance: "{daemon}"}}

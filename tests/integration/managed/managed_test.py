@@ -107,7 +107,7 @@ class Managed(unittest.TestCase):
         self.write(
             "quorumwatch.yml",
             f"defaults: {{interval: {timeout}, timeout: {timeout}}}\n"
-            f"rules: {{files: ['{ROOT}/dashboards/alerts/daemon.rules.yml'], interval: 2s}}\ntargets: [{', '.join(targets)}]\n",
+            f"rules: {{builtin: false, files: ['{ROOT}/dashboards/alerts/daemon.rules.yml'], interval: 2s}}\ntargets: [{', '.join(targets)}]\n",
         )
 
     def once(self, target, timeout="20s"):

@@ -31,7 +31,7 @@ TEST(DroppedAlert, IsMarkedOnThePageInExplainAndInTheApi) {
   const auto config = directory.write(
       "q.yml",
       "targets: [{system: redis, name: r, members: ['127.0.0.1:" + std::to_string(test::closed_port()) +
-          "']}]\nrules: {files: ['*.rules.yml'], interval: 200ms}\n"
+          "']}]\nrules: {builtin: false, files: ['*.rules.yml'], interval: 200ms}\n"
           "alertmanagers: [{url: 'http://127.0.0.1:" +
           std::to_string(test::closed_port()) +
           "'}]\n"

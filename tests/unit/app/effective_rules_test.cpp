@@ -66,8 +66,8 @@ TEST_F(EffectiveRules, OnlyPrometheusEvaluatesTheRulesAboutScrapes) {
   ASSERT_TRUE(inputs.problems.empty());
   const auto own = rules::write_rule_file(inputs.rules);
   EXPECT_FALSE(own.contains(rules::kScrapedPrefix) || own.contains("quorumwatch:daemon:"));
-  EXPECT_EQ(rule(inputs, "QuorumwatchSplitBrain")->text,
-            R"(max without (code) (quorumwatch_problem{code="split_brain"}) == 2)");
+  EXPECT_EQ(rule(inputs, "QuorumwatchSlotsUnserved")->text,
+            R"(max without (code) (quorumwatch_problem{code="slots_unserved"}) == 2)");
 
   auto exported = load_rules(inputs.config, RulesFor::prometheus).groups;
   EXPECT_TRUE(rules::write_rule_file(exported).contains(rules::kScrapedPrefix));
@@ -77,13 +77,75 @@ TEST_F(EffectiveRules, OnlyPrometheusEvaluatesTheRulesAboutScrapes) {
   EXPECT_EQ(rules::write_rule_file(exported), own) << "the overrides apply to both forms alike";
 }
 
-TEST_F(EffectiveRules, FilesReplaceTheBuiltInRulesUnlessBothAreRequested) {
+TEST_F(EffectiveRules, FilesAddToTheBuiltInRulesUnlessThoseAreDisabled) {
   const auto builtin = count_rules(read("rules: {interval: 1s}").rules);
   EXPECT_GT(builtin, 0U);
   EXPECT_EQ(count_rules(read("rules: {builtin: false}").rules), 0U);
-  EXPECT_EQ(count_rules(read("rules: {files: []}").rules), 0U);
-  EXPECT_EQ(count_rules(read("rules: {files: [own.yml]}").rules), 1U);
-  EXPECT_EQ(count_rules(read("rules: {files: [own.yml], builtin: true}").rules), builtin + 1);
+  EXPECT_EQ(count_rules(read("rules: {files: []}").rules), builtin);
+  EXPECT_EQ(count_rules(read("rules: {files: [own.yml]}").rules), builtin + 1);
+  EXPECT_EQ(count_rules(read("rules: {files: [own.yml], builtin: false}").rules), 1U);
+}
+
+TEST_F(EffectiveRules, ALoadedGroupReplacesTheBuiltInGroupOfItsName) {
+  directory.write("clock.yml", "groups: [{name: quorumwatch-clock, rules: [{alert: Own, expr: up == 0}]}]");
+  const auto inputs = read("rules: {files: [clock.yml]}");
+  EXPECT_EQ(inputs.rules.size(), read("").rules.size());
+  EXPECT_EQ(rule(inputs, "QuorumwatchClockSkewed"), nullptr);
+  EXPECT_NE(rule(inputs, "QuorumwatchTargetDown"), nullptr);
+
+  const auto copies = read("rules: {files: ['" + test::source_dir() + "/dashboards/alerts/*.rules.yml']}");
+  EXPECT_EQ(rules::write_rule_file(copies.rules), rules::write_rule_file(read("").rules));
+}
+
+TEST_F(EffectiveRules, ALoadedAlertReplacesEachBuiltInRuleOfItsName) {
+  directory.write("copy.yml", "groups: [{name: g, rules: [{alert: QuorumwatchWritesFailing, expr: up}]}]");
+  const auto config = read("rules: {files: [copy.yml]}").config;
+  for (const auto evaluator : {RulesFor::daemon, RulesFor::prometheus}) {
+    const auto builtin = load_rules(read("").config, evaluator).groups;
+    const auto loaded = load_rules(config, evaluator).groups;
+    EXPECT_EQ(count_rules(loaded), count_rules(builtin) - 1) << "one rule replaces the page and the warning";
+    EXPECT_EQ(*alert_names(loaded), *alert_names(builtin));
+  }
+  EXPECT_EQ(rule(read("rules: {files: [copy.yml]}"), "QuorumwatchWritesFailing")->text, "up");
+}
+
+TEST_F(EffectiveRules, APageThatWasCopiedFromAShippedFileStillReadsTheVerdict) {
+  directory.write("copy.yml", R"(groups:
+- name: own
+  rules:
+  - alert: QuorumwatchSplitBrain
+    expr: max without (code) (quorumwatch:scraped:leadership_problem{code="split_brain"}) == 2)");
+  const auto inputs = read("rules: {files: [copy.yml]}");
+  EXPECT_EQ(count_rules(inputs.rules), count_rules(read("").rules));
+  EXPECT_EQ(rule(inputs, "QuorumwatchSplitBrain")->text,
+            R"(max without (code) (quorumwatch_problem{code="split_brain"}) == 2)");
+}
+
+TEST_F(EffectiveRules, TheShippedFaultLabelIsLeftToTheGroupLabel) {
+  directory.write("disk.yml",
+                  "groups: [{name: g, rules: [{alert: Own, expr: up, labels: {fault: '{{ 1 }}'}}]}]");
+  const auto config = read("rules: {files: [disk.yml]}").config;
+  for (const auto evaluator : {RulesFor::daemon, RulesFor::prometheus}) {
+    const auto loaded = load_rules(config, evaluator);
+    for (const auto& group : loaded.groups) {
+      for (const auto& one : group.rules)
+        EXPECT_EQ(rules::print_labels_of(*one).contains("fault="), one->name == "Own") << one->name;
+    }
+  }
+}
+
+TEST_F(EffectiveRules, BuiltInAlertsCanLinkToOtherRunbooks) {
+  const auto text = rules::write_rule_file(read("rules: {runbook_url: 'https://wiki.example/ops/'}").rules);
+  EXPECT_TRUE(text.contains("runbook_url: 'https://wiki.example/ops/QuorumwatchTargetDown'"));
+  EXPECT_FALSE(text.contains("quorumwatch:10979/runbooks"));
+  EXPECT_THAT(problems("rules: {runbook_url: 'https://wiki.example/a b'}"), HasSubstr("without spaces"));
+}
+
+TEST_F(EffectiveRules, AnOverrideOfARemovedAlertNamesItsReplacement) {
+  EXPECT_THAT(problems("rules: {overrides: {NoMajority: {for: 1m}}}"),
+              HasSubstr("QuorumwatchNoMajority was replaced by QuorumwatchQuorumLost"));
+  EXPECT_THAT(problems("rules: {overrides: {QuorumwatchMetadataSplit: {enabled: false}}}"),
+              HasSubstr("QuorumwatchMetadataSplit was replaced by QuorumwatchSplitBrain"));
 }
 
 TEST_F(EffectiveRules, CheckCountsRulesAndWarns) {
@@ -94,12 +156,9 @@ TEST_F(EffectiveRules, CheckCountsRulesAndWarns) {
   EXPECT_THAT(check(alertmanager + "rules: {builtin: false}"),
               HasSubstr("warning: Alertmanagers are configured but no alerting rules are loaded"));
   EXPECT_THAT(check("rules: {builtin: false}"), testing::Not(HasSubstr("warning")));
-  directory.write(
-      "copy.yml",
-      "groups: [{name: g, rules: [{alert: QuorumwatchSplitBrain, expr: up, labels: {severity: critical}}]}]");
-  EXPECT_THAT(check("rules: {files: [copy.yml], builtin: true}"),
-              testing::AllOf(HasSubstr("warning: duplicate rule QuorumwatchSplitBrain"),
-                             HasSubstr("builtin/leadership.rules.yml:")));
+  directory.write("copy.yml", "groups: [{name: g, rules: [{alert: Own, expr: up}]}]");
+  EXPECT_THAT(check("rules: {files: [own.yml, copy.yml]}"),
+              testing::AllOf(HasSubstr("warning: duplicate rule Own"), HasSubstr("own.yml:1")));
 }
 
 TEST_F(EffectiveRules, OverridesChangeOnlyTheNamedAlerts) {
@@ -120,7 +179,8 @@ TEST_F(EffectiveRules, OverridesChangeOnlyTheNamedAlerts) {
   for (std::size_t i = 0; i < after.rules.size(); ++i)
     changed += after.rules[i].fingerprint != before.rules[i].fingerprint ? 1 : 0;
   EXPECT_EQ(changed, 2) << "a reload must replace exactly the two changed groups";
-  EXPECT_TRUE(read("rules: {files: [own.yml], overrides: {Own: {enabled: false}}}").rules.empty());
+  EXPECT_TRUE(
+      read("rules: {builtin: false, files: [own.yml], overrides: {Own: {enabled: false}}}").rules.empty());
 }
 
 TEST_F(EffectiveRules, TheVerdictTakesOverAnOverriddenWait) {

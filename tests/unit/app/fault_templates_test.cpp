@@ -9,6 +9,9 @@
 #include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/notify/fault_label.hpp"
+#include "daemon/alerting/rules/builtin_rules.hpp"
+#include "daemon/alerting/rules/scraped_series.hpp"
+#include "daemon/alerting/rules/shipped_fault.hpp"
 #include "daemon/app/inputs.hpp"
 
 namespace qw {
@@ -61,6 +64,23 @@ TEST(FaultTemplates, YieldWhatTheDaemonSends) {
       EXPECT_EQ(expand_named(rule->labels, "fault", series), fault.name());
       if (fault.summary.empty()) continue;
       EXPECT_EQ(expand_named(rule->annotations, "summary", series), fault.summary);
+    }
+  }
+}
+
+TEST(FaultTemplates, AreInTheShippedFiles) {
+  for (const auto& [name, text] : builtin_rule_files()) {
+    const auto shipped = rules::read_rule_file_for_prometheus(text, std::string(name)).groups;
+    auto exported = shipped;
+    std::ranges::for_each(exported, rules::remove_shipped_fault);
+    add_fault_templates(exported, "fault");
+    ASSERT_FALSE(shipped.empty()) << name;
+    for (std::size_t group = 0; group < shipped.size(); ++group) {
+      for (std::size_t i = 0; i < shipped[group].rules.size(); ++i) {
+        const auto& rule = *shipped[group].rules[i];
+        EXPECT_EQ(rules::print_labels_of(rule), rules::print_labels_of(*exported[group].rules[i]))
+            << rule.name << ": run dashboards/alerts/generate --program PATH/TO/quorumwatch";
+      }
     }
   }
 }

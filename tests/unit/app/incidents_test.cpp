@@ -37,7 +37,7 @@ class DaemonWithIncident : public testing::Test {
     const auto config = directory.write(
         "q.yml", fmt::format("targets:\n  - {{system: redis, name: cache, members: ['127.0.0.1:{}'], "
                              "interval: 100ms, timeout: 80ms}}\n"
-                             "rules: {{files: ['own.rules.yml'], interval: 200ms}}\n"
+                             "rules: {{builtin: false, files: ['own.rules.yml'], interval: 200ms}}\n"
                              "alertmanagers: [{{url: 'http://127.0.0.1:{}'}}]\n",
                              port, alertmanager.port()));
     state = config.substr(0, config.rfind('/'));

@@ -110,7 +110,9 @@ class Restarts : public ::testing::Test {
               "'], interval: " + std::to_string(100 + 400 * i) + "ms, timeout: " + std::to_string(timeout) +
               "ms}\n";
     }
-    text += "rules: {files: [r.yml], interval: 200ms}\nalerting: {watchdog: false, resend_interval: 1s}\n";
+    text +=
+        "rules: {builtin: false, files: [r.yml], interval: 200ms}\nalerting: {watchdog: false, "
+        "resend_interval: 1s}\n";
     text += "alertmanagers: [{url: '" + alertmanager_.url + "'" + more + "}]\n";
     directory_.write("r.yml", kRules);
     return directory_.write("q.yml", text);
@@ -210,7 +212,8 @@ TEST_F(Restarts, TheNextDaemonReportsACrash) {
 }
 
 TEST_F(Restarts, MissingRuleFilesAreReportedAndRejectedByCheck) {
-  const auto config = directory_.write("none.yml", "targets: []\nrules: {files: ['alerts/*.rules.yml']}\n");
+  const auto config =
+      directory_.write("none.yml", "targets: []\nrules: {builtin: false, files: ['alerts/*.rules.yml']}\n");
   Child check({"check", config});
   EXPECT_EQ(check.wait_exit(), 2);
   EXPECT_THAT(check.output(), HasSubstr("alerts/*.rules.yml; use an absolute path"));
@@ -253,12 +256,12 @@ TEST_F(Restarts, NoPageOrLinkRepeatsASecretInAUrl) {
   directory_.write(
       "r.yml",
       "groups: [{name: g, rules: [{alert: A, expr: vector(1), annotations: {at: '{{ $externalURL }}'}}]}]");
-  auto daemon = start(directory_.write(
-      "q.yml",
-      fmt::format("targets: [{{system: clocks, name: c, interval: 1s, members: "
-                  "'http://127.0.0.1:{}/?token=hunter2'}}]\n"
-                  "rules: {{files: r.yml, interval: 200ms, external_url: 'http://me:hunter2@monitor'}}\n",
-                  closed_)));
+  auto daemon = start(
+      directory_.write("q.yml", fmt::format("targets: [{{system: clocks, name: c, interval: 1s, members: "
+                                            "'http://127.0.0.1:{}/?token=hunter2'}}]\n"
+                                            "rules: {{builtin: false, files: r.yml, interval: 200ms, "
+                                            "external_url: 'http://me:hunter2@monitor'}}\n",
+                                            closed_)));
   const auto address = daemon->address();
   ASSERT_NE(address, "") << daemon->output();
   EXPECT_TRUE(alertmanager_.comes(

@@ -37,11 +37,11 @@ bool comes_to_say(const std::string& address, const std::string& path, const std
 TEST(Rules, AreEvaluatedExportedExplainedAndReloaded) {
   const TempFolder folder;
   folder.write("a.rules.yml", kRules);
-  const auto config =
-      folder.write("q.yml", "targets:\n  - {system: redis, name: nobody, members: ['127.0.0.1:" +
-                                std::to_string(test::closed_port()) +
-                                "'], interval: 100ms, timeout: 80ms}\nrules: {files: ['*.rules.yml'], "
-                                "interval: 200ms}\n");
+  const auto config = folder.write(
+      "q.yml", "targets:\n  - {system: redis, name: nobody, members: ['127.0.0.1:" +
+                   std::to_string(test::closed_port()) +
+                   "'], interval: 100ms, timeout: 80ms}\nrules: {builtin: false, files: ['*.rules.yml'], "
+                   "interval: 200ms}\n");
   Child daemon({"run", "--config.file=" + config, "--web.listen-address=127.0.0.1:0"});
   const auto address = daemon.address();
   ASSERT_NE(address, "") << daemon.output();
@@ -84,7 +84,8 @@ TEST(Rules, AreEvaluatedExportedExplainedAndReloaded) {
 TEST(Rules, AnAlertFiresWhenItsForEndsAndNotAtTheNextInterval) {
   const TempFolder folder;
   folder.write("a.rules.yml", "groups:\n- name: g\n  rules:\n  - {alert: Soon, expr: vector(1), for: 1s}\n");
-  const auto config = folder.write("q.yml", "targets: []\nrules: {files: ['*.rules.yml'], interval: 1h}\n");
+  const auto config =
+      folder.write("q.yml", "targets: []\nrules: {builtin: false, files: ['*.rules.yml'], interval: 1h}\n");
   Child daemon({"run", "--config.file=" + config, "--web.listen-address=127.0.0.1:0"});
   const auto address = daemon.address();
   ASSERT_NE(address, "") << daemon.output();

@@ -35,12 +35,12 @@ class CheckWarnings : public testing::Test {
   std::string local = "alertmanagers: [{url: 'http://localhost:9093'}]\n";
 };
 
-TEST_F(CheckWarnings, OwnRuleFilesSwitchOffTheBuiltInAlerts) {
+TEST_F(CheckWarnings, OwnRuleFilesRaiseNoWarning) {
   folder.write("own.yml", "groups: [{name: own, rules: [{alert: Own, expr: up == 0}]}]");
   const auto with_rules = [this](const std::string& rules) {
     return warnings_of(local + "targets: []\nrules: " + rules);
   };
-  EXPECT_THAT(with_rules("{files: [own.yml]}"), ElementsAre(HasSubstr("3: rules.files switches off")));
+  EXPECT_THAT(with_rules("{files: [own.yml]}"), IsEmpty());
   EXPECT_THAT(with_rules("{files: [own.yml], builtin: true}"), IsEmpty());
   EXPECT_THAT(with_rules("{files: [own.yml], builtin: false}"), IsEmpty());
   EXPECT_THAT(with_rules("{files: ['" + test::source_dir() + "/dashboards/alerts/*.rules.yml']}"), IsEmpty());

@@ -124,7 +124,8 @@ TEST(ServiceManager, KeepsNotifyingAndStopsCleanlyWhileASaveHangs) {
   mkdir(state.c_str(), 0700);
   // What pends is saved.
   folder.write("r.yml", "groups: [{name: g, rules: [{alert: A, expr: vector(1), for: 1h}]}]\n");
-  auto arguments = run(folder.write("q.yml", "targets: []\nrules: {files: [r.yml], interval: 100ms}\n"));
+  auto arguments =
+      run(folder.write("q.yml", "targets: []\nrules: {builtin: false, files: [r.yml], interval: 100ms}\n"));
   arguments.push_back("--storage.path=" + state);
   mkfifo((state + "/alerts.state.tmp").c_str(), 0600);
   Child daemon(arguments);
