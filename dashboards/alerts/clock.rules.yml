@@ -17,7 +17,9 @@ groups:
 
       - alert: QuorumwatchHostClockSkewed
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:clock_problem{code="clock_skewed"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: 'clock fault{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A host's clock disagrees with the majority of hosts.
           description: >-
@@ -39,7 +41,9 @@ groups:
       # quorumwatch_clock_offset_seconds exceeds the critical threshold of `clock_profile`, or 5 minutes if it has none.
       - alert: QuorumwatchClockSkewed
         expr: max without (code) (quorumwatch:scraped:clock_problem{code="member_clock_skewed"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: 'clock fault{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Clock offset exceeds the system's tolerance.
           description: >-
@@ -59,7 +63,9 @@ groups:
       # quorumwatch_clock_skew_seconds exceeds the same threshold of `clock_profile`.
       - alert: QuorumwatchClocksApart
         expr: max without (code) (quorumwatch:scraped:clock_problem{code="clocks_apart"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: 'clock fault{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Clock skew between two members exceeds the system's tolerance.
           description: >-
@@ -77,7 +83,9 @@ groups:
       # majority, the reference is the clock of the quorumwatch host or of another member.
       - alert: QuorumwatchClockOutlier
         expr: max without (code) (quorumwatch_problem{code="clock_outlier"}) == 2
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: 'clock fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
         annotations:
           summary: A member's clock offset exceeds the warning threshold.
           description: >-
@@ -95,7 +103,9 @@ groups:
       # quorumwatch_clock_offset_seconds of most members exceeds the warning threshold of `clock_profile`, and they agree with each other.
       - alert: QuorumwatchOwnClockOutlier
         expr: max without (code) (quorumwatch_problem{code="own_clock_outlier"}) == 2
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: 'clock fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
         annotations:
           summary: The quorumwatch host's clock disagrees with the majority of members.
           description: >-
@@ -113,12 +123,13 @@ groups:
       - alert: QuorumwatchClockUnproved
         expr: >-
           quorumwatch_clock_state{state="cannot_prove"} == 1
-          unless on (instance, system, target, member) (quorumwatch_mesh_reflector_up == 0 and on (instance) quorumwatch_causes_explain)
+          unless on (instance, system, target, member) quorumwatch_mesh_reflector_up == 0
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
-          unless on (instance, system, target, member) (quorumwatch_member_up == 0
-          and on (instance) quorumwatch_causes_explain)
+          unless on (instance, system, target, member) quorumwatch_member_up == 0
         for: 15m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: 'clock fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
         annotations:
           summary: Clock offset has been too uncertain to verify for 15 minutes.
           description: >-
@@ -142,7 +153,9 @@ groups:
           or max_over_time(quorumwatch:folded:reported{kind="clock"}[10m]))
         # Leaves time to find a skewed host clock as the cause.
         for: 30s
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: 'clock fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
         annotations:
           summary: A member's clock was stepped (time jump).
           description: >-
@@ -161,7 +174,9 @@ groups:
       - alert: QuorumwatchClockUnsynchronised
         expr: quorumwatch_clock_synchronised{source!="stamp"} == 0 unless ignoring (source) quorumwatch_clock_synchronised == 1
         for: 15m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: 'clock fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
         annotations:
           summary: A member reports that its clock is not synchronised.
           description: >-
@@ -175,15 +190,3 @@ groups:
             Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock.
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised
-
-      # Kept for compatibility: no shipped rule reads these series.
-      - record: quorumwatch:scraped:clock_skewed
-        expr: >-
-          quorumwatch_clock_state{state="proved_skewed"} == 1
-          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="clock"} or quorumwatch:scraped:clock_skewed
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
-      - record: quorumwatch:scraped:clocks_apart
-        expr: >-
-          quorumwatch_clock_skew_state{state="proved_skewed"} == 1
-          unless on (instance, system, target) quorumwatch:folded:critical{kind="clock", member=""} or quorumwatch:scraped:clocks_apart
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)

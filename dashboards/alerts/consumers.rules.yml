@@ -18,7 +18,9 @@ groups:
       # quorumwatch_consumer_status is "stopped", and the consumer is expected to run (docs/concepts.md#when-a-consumer-pages).
       - alert: QuorumwatchConsumerStopped
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_stopped"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}consumer stopped on {{ $labels.host }}{{ else }}consumer stopped{{ end }}{{ else }}consumer stopped{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Consumer group has a backlog and no active members.
           description: >-
@@ -35,7 +37,9 @@ groups:
       # quorumwatch_consumer_status is "stopped", and the consumer is not declared. It may be a leftover or a scheduled job.
       - alert: QuorumwatchConsumerStopped
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_inactive"}) == 2
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}consumer stopped{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Consumer group has a backlog and no active members.
           description: >-
@@ -53,7 +57,9 @@ groups:
       - alert: QuorumwatchConsumerForgotten
         expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="forgotten"}) == 1
         for: 2m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}consumer forgotten{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Consumer group lost its committed offsets while it had a backlog.
           description: >-
@@ -65,7 +71,9 @@ groups:
       # quorumwatch_consumer_status is "stalled". `consumer_window` sets the period of that status.
       - alert: QuorumwatchConsumerStalled
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_stalled"}) == 2
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}consumer stalled{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Consumer group is not making progress.
           description: >-
@@ -90,7 +98,9 @@ groups:
       # A consumer that is expected to run has made no progress on a partition for 15 minutes, or for its longer `consumer_window`.
       - alert: QuorumwatchConsumerStalled
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_hung"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}consumer stalled on {{ $labels.host }}{{ else }}consumer stalled{{ end }}{{ else }}consumer stalled{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Consumer group has a backlog and has made no progress for a long time.
           description: >-
@@ -111,7 +121,9 @@ groups:
       # quorumwatch_consumer_status is "blocked". `consumer_window` sets the period of that status.
       - alert: QuorumwatchConsumerBlocked
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_blocked"}) == 2
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}consumer blocked{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Consumer group is blocked by an open transaction.
           description: >-
@@ -128,7 +140,9 @@ groups:
       # quorumwatch_consumer_status is "slow". `consumer_window` sets the period of that status.
       - alert: QuorumwatchConsumerSlow
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_slow"}) == 2
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}consumer slow{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Consumer lag keeps growing.
           description: >-
@@ -146,7 +160,9 @@ groups:
       # usual interval.
       - alert: QuorumwatchConsumerLagging
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_lagging"}) == 2
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}consumer lagging{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Consumer lag exceeds the warning threshold.
           description: >-
@@ -168,7 +184,9 @@ groups:
       # which lag is worth a page.
       - alert: QuorumwatchConsumerLagLong
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_lag_long"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}consumer lag long on {{ $labels.host }}{{ else }}consumer lag long{{ end }}{{ else }}consumer lag long{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Consumer lag exceeds the critical threshold.
           description: >-
@@ -189,7 +207,9 @@ groups:
       # quorumwatch_consumer_retention_seconds is below `retention_margin` (1 hour).
       - alert: QuorumwatchRetentionOvertakes
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="retention_overtakes"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}retention overtakes on {{ $labels.host }}{{ else }}retention overtakes{{ end }}{{ else }}retention overtakes{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Retention is about to delete unconsumed messages.
           description: >-
@@ -206,7 +226,9 @@ groups:
       # The same for a consumer that has not been seen in regular use, such as a leftover group.
       - alert: QuorumwatchRetentionOvertakes
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="retention_near"}) == 2
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}retention overtakes{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Retention is about to delete unconsumed messages.
           description: >-
@@ -224,7 +246,9 @@ groups:
         expr: >-
           max without (instance, node, pod) (increase(quorumwatch_consumer_lost_messages_total[15m])
           unless on (instance, system, target, consumer_group, topic) last_over_time(quorumwatch_consumer_in_use[15m]) == 0) > 0
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}messages lost on {{ $labels.host }}{{ else }}messages lost{{ end }}{{ else }}messages lost{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations: &messages_lost
           summary: Messages were deleted before they were consumed.
           description: >-
@@ -251,7 +275,9 @@ groups:
         expr: >-
           max without (instance, node, pod) (increase(quorumwatch_consumer_lost_messages_total[15m])
           and on (instance, system, target, consumer_group, topic) last_over_time(quorumwatch_consumer_in_use[15m]) == 0) > 0
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}messages lost{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations: *messages_lost
       - record: quorumwatch:scraped:topic_truncated
         expr: >-
@@ -259,7 +285,9 @@ groups:
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchTopicTruncated
         expr: max without (instance, node, pod) (quorumwatch:scraped:topic_truncated{status="truncated"}) == 1
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}topic truncated on {{ $labels.host }}{{ else }}topic truncated{{ end }}{{ else }}topic truncated{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Consumer group's committed offset is beyond the log end offset.
           description: >-
@@ -273,7 +301,9 @@ groups:
         expr: >-
           max without (instance, node, pod) (increase(quorumwatch_consumer_rebalances_total[15m]) > last_over_time(quorumwatch_threshold_rebalances[15m])
           or (increase(quorumwatch_consumer_rebalances_total[15m]) > 10 unless last_over_time(quorumwatch_threshold_rebalances[15m])))
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}rebalance storm{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Consumer group rebalanced too often in the last 15 minutes.
           description: >-
@@ -282,23 +312,6 @@ groups:
           first_step: >-
             Check the consumers' logs for crashes, and for batches that take longer than `max.poll.interval.ms`.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm
-
-      # Kept for compatibility: no shipped rule reads these series.
-      - record: quorumwatch:scraped:consumer_stopped
-        expr: >-
-          quorumwatch_consumer_status{status="stopped"} == 1 or quorumwatch:scraped:consumer_stopped
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
-      - record: quorumwatch:scraped:consumer_lag_long
-        expr: >-
-          quorumwatch_consumer_lag_seconds > quorumwatch_threshold_consumer_lag_critical_seconds or quorumwatch:scraped:consumer_lag_long
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
-      - record: quorumwatch:scraped:retention_overtakes
-        expr: >-
-          (quorumwatch_consumer_retention_seconds < quorumwatch_threshold_retention_margin_seconds
-          or (quorumwatch_consumer_retention_seconds < 3600 unless quorumwatch_threshold_retention_margin_seconds))
-          and on (instance, system, target, consumer_group, topic) quorumwatch_consumer_lag_messages > 0
-          or quorumwatch:scraped:retention_overtakes
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
 
   - name: quorumwatch-kafka
     rules:
@@ -315,7 +328,9 @@ groups:
 
       - alert: QuorumwatchPartitionsLeaderless
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:kafka_problem{code=~"partitions_leaderless|shards_leaderless"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}partial outage{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Partitions or shards are offline (no leader).
           description: >-
@@ -337,7 +352,9 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsLeaderless
       - alert: QuorumwatchPartitionsUnderMinIsr
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:kafka_problem{code="under_min_isr"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}partial outage{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Kafka partitions are below min ISR and reject acks=all writes.
           description: >-
@@ -357,7 +374,9 @@ groups:
       # quorumwatch_kafka_partitions_under_replicated is above 0. It has no configurable threshold.
       - alert: QuorumwatchPartitionsUnderReplicated
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="under_replicated"}) == 2
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}partitions under replicated{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Kafka partitions are under-replicated.
           description: >-
@@ -376,7 +395,9 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchPartitionsUnderReplicated
       - alert: QuorumwatchCanaryLost
         expr: max without (instance, node, pod) (increase(quorumwatch_kafka_canary_lost_total[15m])) > 0
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}canary lost on {{ $labels.host }}{{ else }}canary lost{{ end }}{{ else }}canary lost{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Kafka lost acknowledged canary messages.
           description: >-
@@ -395,7 +416,9 @@ groups:
       - alert: QuorumwatchCanaryFails
         expr: max without (instance, node, pod) (quorumwatch_kafka_canary_up) == 0
         for: 5m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}canary fails{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Kafka canary cannot produce or consume.
           description: >-

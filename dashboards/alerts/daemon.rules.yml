@@ -16,7 +16,9 @@ groups:
 
       - alert: QuorumwatchMonitorIsolated
         expr: max without (code) (quorumwatch:scraped:daemon_problem{code="monitor_isolated"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.kind }}several hosts: {{ else }}{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ end }}network fault{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: quorumwatch cannot reach most other hosts.
           description: >-
@@ -32,7 +34,9 @@ groups:
       # Only a warning, because clusters tolerate the loss of one host, and any damage pages by itself.
       - alert: QuorumwatchHostUnreachable
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="host_unreachable"}) == 2
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.kind }}several hosts: {{ else }}{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ end }}unreachable{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A host is unreachable.
           description: >-
@@ -45,10 +49,12 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='host_unreachable',host=%q,daemon=%q})"
             $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostUnreachable
-      # Critical, because clients that still reach the host get stale data or write to a former leader.
+      # A network fault only warns, because a cluster that it harms has a page of its own.
       - alert: QuorumwatchHostPartitioned
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="host_partitioned"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.kind }}several hosts: {{ else }}{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ end }}network fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
         annotations:
           summary: A host is cut off from its peers (network partition).
           description: >-
@@ -62,38 +68,27 @@ groups:
             $labels.host $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHostPartitioned
       - alert: QuorumwatchLinkFault
-        expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="link_failing"}) == 2
-        labels: {severity: critical}
-        annotations:
-          summary: A network path loses more than 20% of its packets.
-          description: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_failing',host=%q,peer=%q,daemon=%q})"
-            $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
-          first_step: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_failing',host=%q,peer=%q,daemon=%q})"
-            $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
-          resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='link_failing',host=%q,peer=%q,daemon=%q})"
-            $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
-          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
-      - alert: QuorumwatchLinkFault
-        expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="link_degraded"}) == 2
-        labels: {severity: warning}
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code=~"link_failing|link_degraded"}) == 2
+        labels:
+          severity: warning
+          fault: '{{ if $labels.kind }}several hosts: {{ else }}{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ end }}network fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
         annotations:
           summary: A network path is cut, unstable or degraded.
           description: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_degraded',host=%q,peer=%q,daemon=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
             $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           first_step: >-
-            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code='link_degraded',host=%q,peer=%q,daemon=%q})"
+            {{ range printf "topk(1, quorumwatch:scraped:daemon_text{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
             $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
           resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='link_degraded',host=%q,peer=%q,daemon=%q})"
+            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code=~'link_failing|link_degraded',host=%q,peer=%q,daemon=%q})"
             $labels.host $labels.peer $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchLinkFault
       - alert: QuorumwatchDiskFault
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="leader_disk_fault"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}disk fault on {{ $labels.host }}{{ else }}disk fault{{ end }}{{ else }}disk fault{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A disk is faulty on a host that runs a leader.
           description: >-
@@ -108,7 +103,9 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
       - alert: QuorumwatchDiskFault
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="disk_fault"}) == 2
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}disk fault{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: A disk is faulty.
           description: >-
@@ -123,7 +120,9 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchDiskFault
       - alert: QuorumwatchProbingBlocked
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_blocked"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}probing blocked on {{ $labels.host }}{{ else }}probing blocked{{ end }}{{ else }}probing blocked{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: quorumwatch cannot probe its targets.
           description: >-
@@ -138,7 +137,9 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked
       - alert: QuorumwatchProbingBlocked
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_at_risk"}) == 2
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}probing blocked{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: quorumwatch may soon be unable to probe its targets.
           description: >-
@@ -177,7 +178,9 @@ groups:
         expr: >-
           max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code=~"target_down|target_unobserved"}
           unless on (instance, system, target) quorumwatch:scraped:folded_targets{cause="host_unreachable", member="", system=~"certificates|clocks|nodes"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}{{ if $labels.host }}target down on {{ $labels.host }}{{ else }}target down{{ end }}{{ else }}target down{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: All members of the target are unreachable or return errors.
           description: >-
@@ -202,7 +205,9 @@ groups:
           max without (code, instance, node, pod) (quorumwatch_problem{code="member_unanswered"}
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="reachability"}) == 2
         for: 30s
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}member unanswered{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: A member of the target is unreachable.
           description: >-
@@ -229,7 +234,9 @@ groups:
           unless (quorumwatch_problem{reason=~"timeout|unavailable"} and on (instance, system, target) quorumwatch:folded:warning{kind="reachability"})
           unless on (instance, system, target) quorumwatch:folded:warning{kind="visibility"}) == 2
         for: 30s
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}monitoring incomplete{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Monitoring of the target is incomplete.
           description: >-
@@ -248,7 +255,11 @@ groups:
         expr: >-
           count without (system, target) (quorumwatch_probe_success unless on (instance, system, target) quorumwatch_health)
         for: 5m
-        labels: {severity: warning, part: verdict, reason: unsupported}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}monitoring incomplete{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          part: verdict
+          reason: unsupported
         annotations:
           summary: The daemon is older than the alert rules.
           description: >-
@@ -264,7 +275,9 @@ groups:
           and quorumwatch_memory_used_bytes + process_resident_memory_bytes / 2 > quorumwatch_memory_limit_bytes
         for: 10m
         keep_firing_for: 10m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}memory near limit{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: The quorumwatch daemon may exceed its memory limit during an outage.
           description: >-
@@ -278,7 +291,9 @@ groups:
       - alert: QuorumwatchLoopLag
         expr: histogram_quantile(0.99, rate(quorumwatch_event_loop_lag_seconds_bucket[5m])) > 0.1
         for: 5m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}loop lag{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: The quorumwatch event loop lagged in the last 5 minutes (CPU starvation).
           description: >-
@@ -296,7 +311,9 @@ groups:
           or on (system, target) sum by (system, target) (increase(quorumwatch_probe_rounds_missed_total[15m]))) > 3
           unless on (system, target) (max by (system, target) (changes(quorumwatch_probe_rounds_missed_total[15m])) < 3
           and max by (system, target) (quorumwatch_probe_rounds_missed_total - quorumwatch_probe_rounds_missed_total offset 90s) == 0)
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: 'quorumwatch: rounds missed{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
         annotations:
           summary: quorumwatch skipped probe rounds of a target.
           description: >-
@@ -311,7 +328,9 @@ groups:
       - alert: QuorumwatchConfigNotLoaded
         expr: quorumwatch_config_last_reload_successful == 0
         for: 1m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}config not loaded{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: quorumwatch configuration reload failed.
           description: >-
@@ -326,7 +345,9 @@ groups:
       - alert: QuorumwatchMembersNotFound
         expr: quorumwatch_members_discovery_failed == 1
         for: 5m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}members not found{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Service discovery for a target's members is failing.
           description: >-
@@ -353,7 +374,9 @@ groups:
         expr: >-
           increase(quorumwatch_coroutine_failures_total[15m]) > 0
           or quorumwatch_started_after_failure == 1 and time() - process_start_time_seconds < 3600
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}task failed{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: quorumwatch crashed or was killed, and has restarted.
           description: >-
@@ -367,7 +390,9 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTaskFailed
       - alert: QuorumwatchSeriesDropped
         expr: increase(quorumwatch_series_dropped_total[15m]) > 0
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}series dropped{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: quorumwatch dropped series because the series limit was reached.
           description: >-
@@ -379,7 +404,9 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSeriesDropped
       - alert: QuorumwatchWallClockJumped
         expr: increase(quorumwatch_wall_clock_jumps_total[15m]) > 0
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: 'clock fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
         annotations:
           summary: The wall clock of the quorumwatch host was stepped (time jump).
           description: >-
@@ -402,17 +429,18 @@ groups:
       - alert: QuorumwatchNotificationsFail
         expr: quorumwatch:scraped:notifications_fail
         for: 1m
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}notifications fail on {{ $labels.host }}{{ else }}notifications fail{{ end }}{{ else }}notifications fail{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: quorumwatch cannot deliver alerts to any Alertmanager.
           description: >-
-            The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} cannot deliver any alert.
-            {{ $labels.alertmanager }} has not acknowledged notifications for more than 1 minute, and no other Alertmanager works, so the alerts are
-            queued.
+            The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} has alerts that it cannot deliver.
+            {{ $labels.alertmanager }} has been unreachable or has rejected them for more than 1 minute, and no other Alertmanager accepts all of them.
           first_step: >-
             Check whether {{ $labels.alertmanager }} is running and reachable from
-            {{ or $labels.node $labels.daemon $externalLabels.daemon $labels.instance "the quorumwatch host" }}. Until delivery works, watch the
-            status page for firing alerts.
+            {{ or $labels.node $labels.daemon $externalLabels.daemon $labels.instance "the quorumwatch host" }}, and read the delivery error in the
+            daemon's log. Until delivery works, watch the status page for firing alerts.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail
       - alert: QuorumwatchNotificationsFail
         expr: >-
@@ -420,11 +448,13 @@ groups:
           and ignoring (alertmanager) (quorumwatch_notifications_queue_length
           unless (rate(quorumwatch_notifications_errors_total[5m]) > 0 and quorumwatch_notifications_queue_length > 0))
         for: 1m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}notifications fail{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: quorumwatch cannot deliver alerts to one of its Alertmanagers.
           description: >-
-            {{ $labels.alertmanager }} has not acknowledged notifications from the
+            {{ $labels.alertmanager }} has not accepted some alerts of the
             daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} for more than 1 minute.
             Another Alertmanager of this daemon is not failing.
           first_step: >-
@@ -433,7 +463,9 @@ groups:
       - alert: QuorumwatchRuleFails
         expr: increase(quorumwatch_rule_evaluation_failures_total[5m]) > 0
         for: 5m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}rule fails{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: quorumwatch rule evaluations failed in the last 5 minutes.
           description: >-
@@ -445,7 +477,9 @@ groups:
       - alert: QuorumwatchAlertStateNotSaved
         expr: increase(quorumwatch_alert_state_save_errors_total[5m]) > 0
         for: 5m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}alert state not saved{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: quorumwatch failed to save alert state to disk in the last 5 minutes.
           description: >-
@@ -462,7 +496,9 @@ groups:
           and on (instance, system, target, member) quorumwatch_mesh_reflector_up == 0
           unless on (instance, system, target, member) quorumwatch:folded:reported{kind="reachability"})
         for: 10m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}peers silent{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Peer quorumwatch daemons are unreachable.
           description: >-

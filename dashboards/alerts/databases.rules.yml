@@ -14,23 +14,6 @@ groups:
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
           unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
-      - alert: QuorumwatchMetadataSplit
-        expr: max without (code, instance, node, pod) (quorumwatch:scraped:databases_problem{code="metadata_split"}) == 2
-        labels: {severity: critical}
-        annotations:
-          summary: RabbitMQ cluster is partitioned (split brain).
-          description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='metadata_split',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
-          first_step: >-
-            {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='metadata_split',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
-          resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='metadata_split',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
-          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit
-
       # One alert per network partition, although both sides see it.
       - alert: QuorumwatchViewsDiffer
         expr: >-
@@ -40,7 +23,9 @@ groups:
           unless on (system, target) quorumwatch_split_brain{kind="unfenced"} == 1
           unless on (system, target) quorumwatch_pacemaker_quorate == 0
         for: 2m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}views differ{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Running nodes report each other as down (possible network partition).
           description: >-
@@ -61,7 +46,9 @@ groups:
           min without (instance, node, pod, member) (quorumwatch_members_down) > 0
           unless on (system, target) increase(quorumwatch_probe_members_unanswered_total[2m]) > 0
         for: 10m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}member down{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: A cluster node is down.
           description: >-
@@ -77,7 +64,9 @@ groups:
           max without (code, instance, node, pod) (quorumwatch_problem{code="member_not_serving"}
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
         for: 30s
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}member not serving{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: A member is reachable but not serving clients.
           description: >-
@@ -92,43 +81,6 @@ groups:
             $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing
 
-      - alert: QuorumwatchNoMajority
-        expr: max without (code, instance, node, pod) (quorumwatch:scraped:databases_problem{code="no_majority"}) == 2
-        labels: {severity: critical}
-        annotations:
-          summary: MySQL cluster has lost quorum (no primary component).
-          description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
-          first_step: >-
-            {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.first_step }}{{ end }}
-          members: >-
-            {{ range printf "topk(1, quorumwatch_problem_members_info{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
-          resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='no_majority',system=%q,target=%q,daemon=%q,worsened=%q})"
-            $labels.system $labels.target $labels.daemon $labels.worsened | query }}{{ .Labels.text }}{{ end }}
-          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchNoMajority
-
-      - alert: QuorumwatchGroupSplit
-        expr: max without (code, instance, node, pod) (quorumwatch:scraped:databases_problem{code="group_split"}) == 2
-        labels: {severity: critical}
-        annotations:
-          summary: MySQL cluster has several primary components (split brain).
-          description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='group_split',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
-          first_step: >-
-            {{ range printf "topk(1, quorumwatch:scraped:databases_text{code='group_split',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
-          resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='group_split',system=%q,target=%q,daemon=%q})"
-            $labels.system $labels.target $labels.daemon | query }}{{ .Labels.text }}{{ end }}
-          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit
-
       # Paused 25% of the time, for longer than a large transaction can explain. If the pauses were continuous, 20 s without one end
       # the alert. Intermittent pauses must leave the window.
       - alert: QuorumwatchFlowControl
@@ -137,7 +89,9 @@ groups:
           unless (rate(quorumwatch_galera_flow_control_paused_seconds_total[20s]) == 0
           and min_over_time(rate(quorumwatch_galera_flow_control_paused_seconds_total[20s])[2m:10s] offset 2m) > 0)) > 0.25
         for: 10m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}flow control{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Galera flow control is throttling writes.
           description: >-
@@ -155,7 +109,9 @@ groups:
           max without (instance, node, pod) (quorumwatch_split_brain_diverged_transactions) > 0
           unless on (system, target) quorumwatch_split_brain{kind="unfenced"} == 1
         for: 1m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}errant transactions{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: MySQL replica has errant transactions.
           description: >-
@@ -173,7 +129,9 @@ groups:
       - alert: QuorumwatchSchemaDisagreement
         expr: max without (instance, node, pod) (quorumwatch_cassandra_schema_odd) == 1
         for: 1m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}schema disagreement{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Cassandra nodes disagree on the schema version.
           description: >-
@@ -190,7 +148,9 @@ groups:
       - alert: QuorumwatchReplacementFailed
         expr: max without (instance, node, pod, member) (quorumwatch_cassandra_failed_replacements) > 0
         for: 10m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}replacement failed{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Cassandra node replacement has failed.
           description: >-
@@ -208,7 +168,9 @@ groups:
           max without (instance, node, pod) (quorumwatch_cassandra_stale_seconds > quorumwatch_threshold_stale_reads_seconds
           or (quorumwatch_cassandra_stale_seconds > 10 unless quorumwatch_threshold_stale_reads_seconds))
         for: 1m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}stale reads{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Cassandra reads at consistency level ONE return stale data.
           description: >-
@@ -223,7 +185,9 @@ groups:
 
       - alert: QuorumwatchRangesUnavailable
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:databases_problem{code="ranges_unavailable"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}partial outage{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: CockroachDB ranges are unavailable.
           description: >-
@@ -247,7 +211,9 @@ groups:
           max without (instance, node, pod) (quorumwatch_cockroachdb_tripped_replicas) > 0
           unless on (system, target) quorumwatch_cockroachdb_unavailable_ranges > 0
         for: 5m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}circuit breaker tripped{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: CockroachDB replica circuit breaker is tripped.
           description: >-
@@ -264,7 +230,9 @@ groups:
       - alert: QuorumwatchClockNearMaxOffset
         expr: max without (instance, node, pod) (quorumwatch_cockroachdb_clock_offset_ratio) > 0.4
         for: 2m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: 'clock fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
         annotations:
           summary: CockroachDB node's clock offset is approaching max-offset.
           description: >-

@@ -22,7 +22,9 @@ groups:
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchUnfencedTakeover
         expr: quorumwatch:scraped:unfenced_takeover
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}split brain{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Pacemaker resource may be running on two nodes (takeover without fencing).
           description: >-
@@ -47,7 +49,9 @@ groups:
       - alert: QuorumwatchNodeUnclean
         expr: max without (instance, node, pod, member) (quorumwatch:scraped:node_unclean) > 0
         for: 90s
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}node unclean on {{ $labels.host }}{{ else }}node unclean{{ end }}{{ else }}node unclean{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Pacemaker node is unclean (lost and not fenced).
           description: >-
@@ -63,7 +67,9 @@ groups:
 
       - alert: QuorumwatchCloneStopped
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:infrastructure_problem{code="clone_stopped"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}clone stopped on {{ $labels.host }}{{ else }}clone stopped{{ end }}{{ else }}clone stopped{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Pacemaker clone is not running on any node.
           description: >-
@@ -87,7 +93,9 @@ groups:
           max without (code, instance, node, pod) (quorumwatch_problem{code="member_without_quorum"}
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
         for: 30s
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}partition without quorum{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Pacemaker node is in a partition without quorum.
           description: >-
@@ -106,7 +114,9 @@ groups:
       - alert: QuorumwatchFencingUnavailable
         expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_fencing_ready) == 0
         for: 15m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}fencing unavailable{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Pacemaker fencing (STONITH) is unavailable.
           description: >-
@@ -123,7 +133,9 @@ groups:
       - alert: QuorumwatchMaintenanceForgotten
         expr: max without (instance, node, pod, member) (quorumwatch_pacemaker_maintenance_nodes) > 0
         for: 4h
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}maintenance forgotten{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Pacemaker has been in maintenance mode for more than 4 hours.
           description: >-
@@ -139,7 +151,9 @@ groups:
 
       - alert: QuorumwatchBackendDown
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:infrastructure_problem{code="backend_down"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}backend down on {{ $labels.host }}{{ else }}backend down{{ end }}{{ else }}backend down{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Load balancer backend cannot serve requests.
           description: >-
@@ -164,7 +178,9 @@ groups:
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy", cause="host_unreachable"}) == 1
           unless on (system, target, member, backend) quorumwatch_backend_all_requests_failing == 1
         for: 1m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}backend on backup{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Load balancer backend has only backup servers left.
           description: >-
@@ -188,7 +204,9 @@ groups:
           quorumwatch_backend_expected_servers{expect="all_up"} or quorumwatch_backend_expected_servers / 2)
           unless on (system, target, member, backend) (quorumwatch_backend_on_backup == 1 or quorumwatch_backend_all_requests_failing == 1)
         for: 5m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}backend degraded{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Load balancer backend has too few usable servers.
           description: >-
@@ -206,7 +224,9 @@ groups:
       - alert: QuorumwatchBackendUneven
         expr: max without (instance, node, pod) (quorumwatch_backend_imbalance_ratio) >= 2
         for: 10m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}backend uneven{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Load balancer backend is unevenly loaded.
           description: >-
@@ -226,7 +246,9 @@ groups:
           max without (instance, node, pod) (quorumwatch_backend_failure_ratio) > 0.5
           unless on (system, target, member, backend) quorumwatch_backend_all_requests_failing == 1
         for: 2m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}backend failing{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Backend server passes health checks but fails requests.
           description: >-
@@ -242,7 +264,9 @@ groups:
 
       - alert: QuorumwatchDnsNameMissing
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:infrastructure_problem{code="name_missing"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}dns name missing on {{ $labels.host }}{{ else }}dns name missing{{ end }}{{ else }}dns name missing{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: DNS name does not resolve.
           description: >-
@@ -268,7 +292,9 @@ groups:
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchDnsBehind
         expr: max without (instance, node, pod) (quorumwatch:scraped:dns_behind)
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}dns behind on {{ $labels.host }}{{ else }}dns behind{{ end }}{{ else }}dns behind{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: DNS name still resolves to the old address.
           description: >-
@@ -297,7 +323,9 @@ groups:
           max without (instance, node, pod) (quorumwatch_dns_authoritative_conflict) == 1
           unless on (system, target, name) (quorumwatch_dns_behind_seconds > 0 or quorumwatch_dns_name_missing == 1)
         for: 10m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}dns servers disagree{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Authoritative DNS servers return different answers.
           description: >-
@@ -313,7 +341,9 @@ groups:
       - alert: QuorumwatchDnsTtlTooLong
         expr: max without (instance, node, pod) (quorumwatch_dns_ttl_seconds > quorumwatch_dns_failover_budget_seconds)
         for: 15m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}dns ttl too long{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: DNS TTL exceeds the failover budget.
           description: >-
@@ -335,7 +365,9 @@ groups:
       - alert: QuorumwatchCertificateExpires
         expr: min without (instance, node, pod) (quorumwatch:scraped:certificate_expires)
         for: 2m
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}certificate expires on {{ $labels.host }}{{ else }}certificate expires{{ end }}{{ else }}certificate expires{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: TLS certificate has expired or expires soon.
           description: >-
@@ -360,7 +392,9 @@ groups:
       - alert: QuorumwatchCertificateInvalid
         expr: max without (instance, node, pod) (quorumwatch:scraped:certificate_invalid) == 1
         for: 90s
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}certificate invalid on {{ $labels.host }}{{ else }}certificate invalid{{ end }}{{ else }}certificate invalid{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Clients reject a TLS certificate.
           description: >-
@@ -383,7 +417,9 @@ groups:
           min without (instance, node, pod) (quorumwatch_certificate_expiry_seconds < quorumwatch_certificate_renewal_seconds
           >= clamp_max(quorumwatch_certificate_lifetime_seconds / 10, 172800))
         for: 15m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}certificate overdue{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: TLS certificate renewal is overdue.
           description: >-
@@ -407,7 +443,9 @@ groups:
         expr: max without (instance, node, pod) (quorumwatch:scraped:certificate_refused)
         # Leaves time for QuorumwatchHostClockSkewed to fire first.
         for: 15s
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}certificate refused on {{ $labels.host }}{{ else }}certificate refused{{ end }}{{ else }}certificate refused{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Clock skew makes a member reject a valid TLS certificate.
           description: >-
@@ -427,7 +465,9 @@ groups:
       - alert: QuorumwatchCertificateNotLoaded
         expr: max without (instance, node, pod) (quorumwatch_certificate_file_newer) == 1
         for: 1h
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}certificate not loaded{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Renewed TLS certificate has not been loaded.
           description: >-
@@ -448,7 +488,9 @@ groups:
       - alert: QuorumwatchPathsLost
         expr: quorumwatch:scraped:paths_lost
         for: 30s
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}paths lost on {{ $labels.host }}{{ else }}paths lost{{ end }}{{ else }}paths lost{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Multipath device has no active path.
           description: >-
@@ -463,7 +505,9 @@ groups:
       - alert: QuorumwatchPathsDegraded
         expr: quorumwatch_multipath_usable_paths > 0 < quorumwatch_multipath_expected_paths
         for: 5m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}paths degraded{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Multipath device has lost paths.
           description: >-
@@ -479,7 +523,9 @@ groups:
         expr: >-
           changes(quorumwatch_multipath_path_faults_total[10m]) > 2
           and increase(quorumwatch_multipath_path_faults_total[10m]) > quorumwatch_multipath_expected_paths
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}paths flap{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Multipath device had flapping paths in the last 10 minutes.
           description: >-

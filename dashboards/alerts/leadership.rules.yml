@@ -19,7 +19,9 @@ groups:
 
       - alert: QuorumwatchSplitBrain
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code="split_brain"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}split brain{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A split brain was detected.
           description: >-
@@ -70,7 +72,9 @@ groups:
       - alert: QuorumwatchSplitBrainAcrossDaemons
         expr: quorumwatch:scraped:split_across_daemons
         for: 30s
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}split brain{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Daemons on different sides of a partition see different leaders (split brain).
           description: >-
@@ -96,7 +100,9 @@ groups:
       # A daemon on the minority side of a partition cannot see whether the leader was replaced.
       - alert: QuorumwatchIsolatedLeader
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code="isolated_leader"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if eq $labels.system "redis" }}split brain{{ else }}{{ if $labels.scope }}partial outage{{ else }}outage{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A leader accepts writes while it is cut off from the majority.
           description: >-
@@ -119,7 +125,9 @@ groups:
 
       - alert: QuorumwatchClusterIdentitySplit
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code="identity_split"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}lost or inconsistent data{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Members of one target report different cluster IDs.
           description: >-
@@ -139,7 +147,9 @@ groups:
       - alert: QuorumwatchMembersOfAnotherCluster
         expr: quorumwatch_members_of_another_cluster > 0
         for: 1h
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}members of another cluster{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: A standby belongs to a different cluster than its leader.
           description: >-
@@ -161,7 +171,9 @@ groups:
           quorumwatch_split_brain{kind="fenced"} == 1
           unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}
         for: 30s
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}stale leader{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: A former leader still claims leadership (stale leader).
           description: >-
@@ -176,7 +188,9 @@ groups:
 
       - alert: QuorumwatchQuorumLost
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"quorum_lost|failover_quorum_lost"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if eq $labels.system "redis" }}no failover{{ else }}{{ if $labels.scope }}partial outage{{ else }}outage{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Cluster has lost quorum.
           description: >-
@@ -206,7 +220,9 @@ groups:
           timestamp(quorumwatch_problem_info{code=~"no_leader|lock_not_held"}) - quorumwatch_problem_info)
       - alert: QuorumwatchNoLeader
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"no_leader|lock_not_held"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}partial outage{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Cluster has no leader.
           description: >-
@@ -237,7 +253,9 @@ groups:
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchElectionStorm
         expr: quorumwatch:scraped:election_storm
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}election storm on {{ $labels.host }}{{ else }}election storm{{ end }}{{ else }}election storm{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Cluster has more than 10 leader elections per minute.
           description: >-
@@ -300,7 +318,9 @@ groups:
           unless on (instance, scope) max_over_time(quorumwatch_leader_without_lock[5m]) == 1)
           unless on (instance, system, target) (quorumwatch:folded:warning{kind="redundancy", member=""}
           or max_over_time(quorumwatch:folded:reported{kind="redundancy", member=""}[15m]))
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}unplanned elections{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Cluster had repeated leader elections, or a lock keeps expiring.
           description: >-
@@ -325,7 +345,9 @@ groups:
       # An epoch decreases only after a restored backup or a wiped disk, or when a different cluster uses the same name.
       - alert: QuorumwatchEpochRegression
         expr: increase(quorumwatch_leader_epoch_regressions_total[30m]) > 0
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}lost or inconsistent data{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A member's leader epoch (term) went backwards.
           description: >-
@@ -349,7 +371,9 @@ groups:
           unless on (instance, system, target, scope) quorumwatch:folded:warning:link
           unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) == 2
         for: 30s
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}quorum at risk{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Cluster will lose quorum if one more voter fails.
           description: >-
@@ -370,10 +394,12 @@ groups:
       - alert: QuorumwatchLeaderViewsDisagree
         expr: >-
           quorumwatch_leader_views > 1
-          unless on (instance, system, target, scope) (quorumwatch_split_brain{kind="unfenced"} == 1 and on (instance) quorumwatch_causes_explain)
+          unless on (instance, system, target, scope) quorumwatch_split_brain{kind="unfenced"} == 1
           unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}
         for: 2m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}leader views disagree{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Members disagree about which member is the leader.
           description: >-
@@ -392,7 +418,9 @@ groups:
 
       - alert: QuorumwatchNoFailOver
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"sentinels_unreachable|sentinels_in_tilt"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if eq $labels.system "redis" }}no failover{{ else }}{{ if $labels.target }}{{ if $labels.host }}no fail over on {{ $labels.host }}{{ else }}no fail over{{ end }}{{ else }}no fail over{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Redis Sentinel cannot perform a failover.
           description: >-
@@ -412,7 +440,9 @@ groups:
 
       - alert: QuorumwatchAlarmActive
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"alarm_active|shard_alarm_active"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}{{ if $labels.host }}alarm active on {{ $labels.host }}{{ else }}alarm active{{ end }}{{ else }}alarm active{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A disk, memory or corruption alarm is active, and the cluster rejects writes.
           description: >-
@@ -432,7 +462,9 @@ groups:
 
       - alert: QuorumwatchSlotsUnserved
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code="slots_unserved"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}partial outage{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Redis Cluster hash slots have no master.
           description: >-
@@ -457,7 +489,9 @@ groups:
           and ignoring (scope) (quorumwatch_redis_shard_replicas > 0 or quorumwatch_redis_failed_nodes > 0)
           unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}
         for: 10m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}shard without replica{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: A Redis Cluster shard has no replica.
           description: >-
@@ -467,27 +501,6 @@ groups:
           first_step: >-
             Check why the shard's replica is down or disconnected, or add a replica. Do not restart the shard's primary in the meantime.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica
-
-      # Gossip propagates within seconds, and Consul agents do a full state sync every 30 s. 2 minutes is four of those syncs.
-      - alert: QuorumwatchGossipViewsDiffer
-        expr: >-
-          max without (member) (quorumwatch_gossip_disputed_members) > 0
-          unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}
-          unless on (system, target) (quorumwatch_members_unseen > 0 and on () quorumwatch_causes_explain)
-        for: 2m
-        labels: {severity: warning}
-        annotations:
-          summary: Consul servers disagree about which nodes are alive.
-          description: >-
-            {{ $labels.system }} {{ $labels.target }}: the servers disagree about whether {{ if eq $value 1.0 }}1 node is{{ else }}{{ $value }} nodes
-            are{{ end }} alive. The services of such a node may not be discoverable, and its locks are lost.
-            {{- range $i, $one := printf "count by (member, reason) (quorumwatch_fault_info{%s,what='gossip_disputed_members'} or on ()
-            quorumwatch_gossip_disputed_members{%[1]s} > 0)"
-            (printf "system=%q,target=%q" $labels.system $labels.target) | query | sortByLabel "member" }}{{ if lt $i 3 }}
-            {{ .Labels.member }} has lost {{ or .Labels.reason "a node" }}.{{ end }}{{ end }}
-          first_step: >-
-            Compare `consul members` on each server, and check that the gossip port is open between the nodes, for TCP and UDP.
-          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer
 
       # No `for`, because the signal has already waited for the lock's TTL or for three lapses, unless there are two leaders.
       - record: quorumwatch:scraped:lock_lapses
@@ -500,7 +513,9 @@ groups:
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchLeaderWithoutLock
         expr: quorumwatch:scraped:leader_without_lock
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}leader without lock on {{ $labels.host }}{{ else }}leader without lock{{ end }}{{ else }}leader without lock{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: An instance is acting as leader without holding its lock.
           description: >-
@@ -524,7 +539,9 @@ groups:
 
       - alert: QuorumwatchLocksUnavailable
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code="locks_unavailable"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}{{ if $labels.host }}locks unavailable on {{ $labels.host }}{{ else }}locks unavailable{{ end }}{{ else }}locks unavailable{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Lock reads are failing or timing out.
           description: >-
@@ -547,7 +564,9 @@ groups:
       - alert: QuorumwatchLockNotInUse
         expr: max without (instance, node, pod) (quorumwatch_lock_in_use) == 0
         for: 5m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}lock not in use{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: A configured lock has never been seen held.
           description: >-
@@ -565,7 +584,9 @@ groups:
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchLeaderStalled
         expr: quorumwatch:scraped:leader_stalled
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}leader stalled on {{ $labels.host }}{{ else }}leader stalled{{ end }}{{ else }}leader stalled{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Leader is not making progress.
           description: >-
@@ -584,7 +605,9 @@ groups:
         expr: >-
           increase(quorumwatch_lock_canary_failures_total[15m]) / increase(quorumwatch_lock_canary_attempts_total[15m]) > 0.05
           and increase(quorumwatch_lock_canary_failures_total[15m]) > 2.5
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}lock canary fails{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Lock canary failed to acquire locks in the last 15 minutes.
           description: >-

@@ -21,13 +21,15 @@ groups:
       - record: quorumwatch:folded:warning:link
         expr: >-
           group without (text, first_step) (quorumwatch_problem_info{code="link_down", severity!=""})
-          and on (instance, system, target) quorumwatch_cause_info{cause="member_isolated"} and on (instance) quorumwatch_causes_explain
+          and on (instance, system, target) quorumwatch_cause_info{cause="member_isolated"}
       - alert: QuorumwatchReplicationLinkDown
         expr: >-
           max without (code, instance, node, pod) (quorumwatch_problem{code="link_down"}
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
         for: 30s
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}replication link down{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Replication link from a replica to its leader is down.
           description: >-
@@ -52,7 +54,9 @@ groups:
       # quorumwatch_replication_lag_seconds exceeds `replication_lag` (30 s). Most teams accept losing at most that much of their writes.
       - alert: QuorumwatchReplicationLag
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="replication_lag"}) == 2
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}replication lag{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Replication lag exceeds the warning threshold.
           description: >-
@@ -73,7 +77,9 @@ groups:
       # quorumwatch_replication_lag_seconds exceeds `replication_lag_critical` (10 minutes), where catching up takes a long time.
       - alert: QuorumwatchReplicationLagLong
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:replication_problem{code="replication_lag_long"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}replication lag{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Replication lag exceeds the critical threshold.
           description: >-
@@ -94,7 +100,9 @@ groups:
       # Keeps firing for 15 minutes after the split brain, because ending the split discards these writes.
       - alert: QuorumwatchDivergedWrites
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:replication_problem{code="diverged_writes"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}split brain{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Writes reached only one side of a split brain.
           description: >-
@@ -114,7 +122,9 @@ groups:
 
       - alert: QuorumwatchCommitsHang
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:replication_problem{code="commits_hang"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}partial outage{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Commits on the database primary are hanging.
           description: >-
@@ -139,7 +149,9 @@ groups:
           unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) == 0
           unless on (system, target, member) quorumwatch_leader_claim == 0
         for: 5m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}semi sync fallback{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: MySQL semi-synchronous replication has fallen back to asynchronous.
           description: >-
@@ -154,7 +166,9 @@ groups:
       # quorumwatch_postgres_slot_lost is 1. It has no configurable threshold.
       - alert: QuorumwatchSlotLost
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:replication_problem{code="slot_lost"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}slot lost on {{ $labels.host }}{{ else }}slot lost{{ end }}{{ else }}slot lost{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: PostgreSQL has invalidated a replication slot.
           description: >-
@@ -169,29 +183,13 @@ groups:
             $labels.system $labels.target $labels.member $labels.slot $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSlotLost
-      # Covers only what pg_monitor grants, because some hosted services do not allow the other privileges. 15 minutes is enough to set up a
-      # role.
-      - alert: QuorumwatchReplicationHidden
-        expr: max without (instance, node, pod, member, part) (quorumwatch_postgres_hidden{part=~"receiver|senders"}) == 1
-        for: 15m
-        labels: {severity: warning}
-        annotations:
-          summary: PostgreSQL monitoring role lacks permission to see replication status.
-          description: >-
-            postgres {{ $labels.target }}: the monitoring role lacks pg_monitor
-            {{- with printf "count by (member) (quorumwatch_postgres_hidden{system=%q,target=%q,part=~'receiver|senders'} == 1)"
-            $labels.system $labels.target | query | sortByLabel "member" }} on
-            {{ range $i, $one := . }}{{ if lt $i 5 }}{{ if $i }}, {{ end }}{{ .Labels.member }}{{ else if eq $i 5 }} and
-            others{{ end }}{{ end }}{{ end }},
-            so broken replication links and blocked commits may go undetected.
-          first_step: >-
-            On the primary, grant pg_monitor to the monitoring role.
-          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden
       # quorumwatch_postgres_slot_retained_bytes exceeds `slot_retained_bytes`, or 10 GiB for an inactive slot. Unless that key is set, a slot also
       # warns if it stops advancing, and is inactive or retains 1 GiB. A failover slot that waits for a standby always warns.
       - alert: QuorumwatchSlotHoldsLog
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="slot_holds_log"}) == 2
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}slot holds log{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: PostgreSQL replication slot is not advancing, or retains too much WAL.
           description: >-
@@ -217,7 +215,9 @@ groups:
           unless on (instance, system, target) quorumwatch_problem{code=~"quorum_at_risk|sentinels_unreachable"} == 2
           unless on (instance, system, target) quorumwatch_redis_shard_replicas == 0
         for: 15m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}single point of failure{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Cluster would not survive the loss of one host.
           description: >-
@@ -230,15 +230,3 @@ groups:
             Check that quorumwatch's Hosts page matches the real machines. If it does, add a member on another host, and let it catch up before you
             remove one.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchSinglePointOfFailure
-
-      # Kept for compatibility: no shipped rule reads these series.
-      - record: quorumwatch:scraped:replication_lag_long
-        expr: >-
-          (quorumwatch_replication_lag_seconds > quorumwatch_threshold_replication_lag_critical_seconds
-          or (quorumwatch_replication_lag_seconds > 600 unless quorumwatch_threshold_replication_lag_critical_seconds))
-          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="redundancy"} or quorumwatch:scraped:replication_lag_long
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
-      - record: quorumwatch:scraped:slot_lost
-        expr: >-
-          quorumwatch_postgres_slot_lost or quorumwatch:scraped:slot_lost
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)

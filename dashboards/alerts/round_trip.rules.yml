@@ -18,7 +18,9 @@ groups:
       # quorumwatch_rtt_loss_confirmed is 1. It has no configurable threshold.
       - alert: QuorumwatchPacketLoss
         expr: max without (code) (quorumwatch_problem{code="packet_loss"}) == 2
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}packet loss{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Packet loss on the network path to a member.
           description: >-
@@ -44,7 +46,9 @@ groups:
       # quorumwatch_rtt_loss_ratio exceeds 0.2 over at least 100 packets. It has no configurable threshold.
       - alert: QuorumwatchHeavyPacketLoss
         expr: max without (code) (quorumwatch:scraped:round_trip_problem{code="heavy_packet_loss"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}heavy packet loss{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Packet loss to a member exceeded 20% in the last minute.
           description: >-
@@ -60,8 +64,7 @@ groups:
           effects: *effects
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeavyPacketLoss
-      # The methods in both margin rules are the times between members. Any other method is Consul's estimate, or the
-      # daemon's own response time.
+      # The methods in both margin rules are the times between members. They exclude Consul's estimate.
       # etcd recommends an election timeout of at least 10 round trips, which is a margin of 1. A higher threshold would warn
       # permanently about a cluster that follows this advice.
       - alert: QuorumwatchElectionMarginLow
@@ -70,7 +73,9 @@ groups:
           unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
           or max_over_time(quorumwatch:folded:reported{kind="latency"}[5m]))
         for: 2m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}election margin low{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: The round-trip time between members is too long for the election timeout.
           description: >-
@@ -92,7 +97,9 @@ groups:
           unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
           or max_over_time(quorumwatch:folded:reported{kind="latency"}[5m]))
         for: 2m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}heartbeat margin low{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: The round-trip time between members exceeds the heartbeat interval.
           description: >-
@@ -129,7 +136,9 @@ groups:
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
           unless on (instance, system, target, peer) label_replace(quorumwatch:folded:warning{kind="latency"}, "peer", "$1", "member", "(.*)"))
         for: 5m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}round trip slow{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: A round-trip time or a response time has increased.
           description: >-
@@ -169,9 +178,11 @@ groups:
         expr: >-
           quorumwatch_rtt_method_degraded == 1
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="reachability"}
-          unless on (instance, system, target, member) (quorumwatch_mesh_reflector_up == 0 and on (instance) quorumwatch_causes_explain)
+          unless on (instance, system, target, member) quorumwatch_mesh_reflector_up == 0
         for: 15m
-        labels: {severity: info}
+        labels:
+          severity: info
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}method degraded{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (info) (worsened: {{ $labels.worsened }}){{ else }} (info){{ end }}{{ end }}'
         annotations:
           summary: Round-trip time is measured with a less accurate method than configured.
           description: >-
@@ -190,7 +201,9 @@ groups:
           and rate(quorumwatch_tcp_retransmits_total[2m]) > 0
           unless on (instance) quorumwatch:folded:reported{cause=~"bad_path|link_fault|host_unreachable|monitor_isolated"}
         for: 5m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}tcp retransmits{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: The TCP retransmission rate to a peer was high in the last 5 minutes.
           description: >-
@@ -200,10 +213,3 @@ groups:
           first_step: >-
             Check the path to {{ $labels.peer }} with `ping`, with both small and large packets.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTcpRetransmits
-
-      # Kept for compatibility: no shipped rule reads this series.
-      - record: quorumwatch:scraped:heavy_packet_loss
-        expr: >-
-          quorumwatch_rtt_loss_ratio > 0.2 and on (system, target, member, method) quorumwatch_rtt_loss_samples >= 100
-          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="reachability"} or quorumwatch:scraped:heavy_packet_loss
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)

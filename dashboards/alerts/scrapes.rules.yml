@@ -31,7 +31,9 @@ groups:
           or quorumwatch:daemon:probes_clusters == -1 unless ignoring (daemon, instance, node, pod) quorumwatch_targets)
           unless ignoring (daemon, instance, node, pod) (quorumwatch:daemon:probes_clusters == 1 and up == 1)
         for: 5m
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}daemon not scraped on {{ $labels.host }}{{ else }}daemon not scraped{{ end }}{{ else }}daemon not scraped{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Prometheus cannot scrape any daemon that probes clusters.
           description: >-
@@ -47,7 +49,9 @@ groups:
       - alert: QuorumwatchDaemonNotScraped
         expr: up == 0 and quorumwatch:daemon:probes_clusters
         for: 5m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}daemon not scraped{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: Prometheus cannot scrape a daemon.
           description: >-

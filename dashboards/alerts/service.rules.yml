@@ -17,7 +17,9 @@ groups:
 
       - alert: QuorumwatchWritesFailing
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="writes_failing"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}{{ if $labels.host }}writes failing on {{ $labels.host }}{{ else }}writes failing{{ end }}{{ else }}writes failing{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Writes to the cluster fail.
           description: >-
@@ -43,7 +45,9 @@ groups:
           max without (code, instance, node, pod) (quorumwatch_problem{code="member_writes_failing"}
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
         for: 30s
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}warnings{{ else }}writes failing{{ end }}{{ else }}{{ if $labels.target }}warnings{{ else }}outage{{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: A member cannot write, but other members serve the clients.
           description: >-
@@ -60,7 +64,9 @@ groups:
 
       - alert: QuorumwatchReadsFailing
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="reads_failing"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}{{ if $labels.host }}reads failing on {{ $labels.host }}{{ else }}reads failing{{ end }}{{ else }}reads failing{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: The cluster responds, but reads fail.
           description: >-
@@ -84,7 +90,9 @@ groups:
           max without (code, instance, node, pod) (quorumwatch_problem{code="member_reads_failing"}
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
         for: 30s
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}warnings{{ else }}reads failing{{ end }}{{ else }}{{ if $labels.target }}warnings{{ else }}outage{{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: A member cannot serve reads, but other members can.
           description: >-
@@ -108,7 +116,9 @@ groups:
           unless on (instance, system, target) (quorumwatch:folded:warning or quorumwatch_service_outage_seconds
           or min without (member, method) (quorumwatch_rtt_seconds) > 0.1))
         for: 4m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}service slow{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: The cluster serves reads or writes slowly.
           description: >-
@@ -147,7 +157,9 @@ groups:
           max without (instance, node, pod) (last_over_time(quorumwatch:restarts:repeated[15m]))
           unless max without (instance, node, pod) (quorumwatch_member_restarts_total offset 100s
           == last_over_time(quorumwatch:restarts:rapid[35m]) == quorumwatch_member_restarts_total)
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}member restarting{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: A member restarted repeatedly.
           description: >-
@@ -164,7 +176,9 @@ groups:
 
       - alert: QuorumwatchClusterReset
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="cluster_reset"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}lost or inconsistent data{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: The cluster has a new identity or has lost its log.
           description: >-
@@ -181,7 +195,9 @@ groups:
 
       - alert: QuorumwatchMemberDiverged
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="member_diverged"}) == 2
-        labels: {severity: critical}
+        labels:
+          severity: critical
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}lost or inconsistent data{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A member holds different data than its peers.
           description: >-
@@ -204,7 +220,9 @@ groups:
           unless on (system, target, member) quorumwatch_problem{code=~"member_writes_failing|member_reads_failing"} == 2
           unless on (member) label_replace(quorumwatch_problem{code=~"disk_fault|leader_disk_fault"} == 2, "member", "$1", "host", "(.+)")
         for: 5m
-        labels: {severity: warning}
+        labels:
+          severity: warning
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}headroom low{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
           summary: A member is close to a hard limit.
           description: >-
@@ -225,10 +243,3 @@ groups:
             {{- else }}Find out what uses the {{ $labels.resource }} and how fast that grows. Reduce the use, or raise the limit.{{ end }}
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow
-
-      # Kept for compatibility: no shipped rule reads this series.
-      - record: quorumwatch:writes:interrupted
-        expr: >-
-          60 * max_over_time(quorumwatch_service_checked{operation="write"}[15m])
-          and on (instance, system, target) quorumwatch_health{impact="outage"} == 2
-          unless on (instance, system, target) max_over_time(quorumwatch_service_up{operation="write"}[1m]) == 1

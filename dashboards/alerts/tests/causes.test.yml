@@ -78,7 +78,6 @@ tests:
   - name: the clock of an unreachable member is not reported
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_causes_explain', values: "1x80"}
       - {series: 'quorumwatch_clock_state{system="etcd",target="a",member="dead",state="cannot_prove"}', values: "1x80"}
       - {series: 'quorumwatch_clock_state{system="etcd",target="a",member="alive",state="cannot_prove"}', values: "1x80"}
       - {series: 'quorumwatch_member_up{system="etcd",target="a",member="dead"}', values: "0x80"}
@@ -99,7 +98,7 @@ tests:
       - alertname: QuorumwatchElectionStorm
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: critical, system: etcd, target: a, window: 1m}
+          - exp_labels: {severity: critical, system: etcd, target: a, window: 1m, fault: "etcd a: election storm"}
             exp_annotations:
               cause: "The round-trip time between h:1 and the other members is too long for the election timeout. The network path to h is slow. "
               description: "etcd a: there were 12 leader elections in the last minute. Writes can fail or wait during each election."
@@ -116,7 +115,7 @@ tests:
       - alertname: QuorumwatchLockCanaryFails
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: warning, system: etcd, target: a}
+          - exp_labels: {severity: warning, system: etcd, target: a, fault: "etcd a: warnings"}
             exp_annotations:
               cause: "The network path to h is slow. "
               description: "etcd a: 50% of quorumwatch's attempts to acquire and release a test lock (the canary) failed in the last 15 minutes. Applications may be unable to acquire their locks too. The latest failure was within the last minute."
@@ -132,7 +131,7 @@ tests:
       - alertname: QuorumwatchCertificateRefused
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: critical, system: etcd, target: a, member: "h:1", reason: expired}
+          - exp_labels: {severity: critical, system: etcd, target: a, member: "h:1", reason: expired, fault: "etcd a: certificate refused"}
             exp_annotations:
               cause: "The clock of host h is 5 min ahead. "
               description: "etcd a: the next TLS handshake of h:1 will fail. By its clock, a certificate is expired, although it is valid by the clock of the quorumwatch host."
@@ -152,7 +151,7 @@ tests:
       - alertname: QuorumwatchConsumerLagging
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: warning, system: kafka, target: a, consumer_group: g, topic: t}
+          - exp_labels: {severity: warning, system: kafka, target: a, consumer_group: g, topic: t, fault: "kafka a: warnings"}
             exp_annotations:
               cause: "The cluster has partitions without a leader. The consumer group keeps rebalancing. "
               description: "kafka a: g is more than 10 min behind on t."
@@ -174,7 +173,7 @@ tests:
       - alertname: QuorumwatchPacketLoss
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: warning, system: nodes, target: mesh, member: h, direction: any, method: stamp}
+          - exp_labels: {severity: warning, system: nodes, target: mesh, member: h, direction: any, method: stamp, fault: "nodes mesh: warnings"}
             exp_annotations:
               effects: "etcd a has a member behind this path, and had about 4 elections in the last 15 minutes. "
               description: "nodes mesh: about 1% or more of the packets to h are lost (stamp)."
@@ -193,7 +192,7 @@ tests:
       - alertname: QuorumwatchDnsBehind
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: critical, system: dns, target: a, name: db, member: r}
+          - exp_labels: {severity: critical, system: dns, target: a, name: db, member: r, fault: "dns a: dns behind"}
             exp_annotations:
               cause: "The target that the name follows failed over 1 minute 40 seconds ago."
               description: "dns a: r has returned a stale address for \"db\" for 1 minute 40 seconds. Its clients may connect to the wrong server."

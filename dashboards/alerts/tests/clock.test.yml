@@ -17,7 +17,7 @@ tests:
       - alertname: QuorumwatchClockSkewed
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {instance: "a:10979", member: "db2:5432", node: "n", pod: "p", severity: "critical", state: "proved_skewed", system: "postgres", target: "broken", team: "a"}
+          - exp_labels: {instance: "a:10979", member: "db2:5432", node: "n", pod: "p", severity: "critical", state: "proved_skewed", system: "postgres", target: "broken", team: "a", fault: "clock fault"}
             exp_annotations:
               description: "postgres broken: the clock of db2:5432 is ahead of that of the quorumwatch host by more than 500 ms."
               first_step: "Check the time service on the host of db2:5432."
@@ -38,7 +38,7 @@ tests:
       - alertname: QuorumwatchClocksApart
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {instance: "a:10979", node: "n", pod: "p", severity: "critical", state: "proved_skewed", system: "postgres", target: "broken", team: "a"}
+          - exp_labels: {instance: "a:10979", node: "n", pod: "p", severity: "critical", state: "proved_skewed", system: "postgres", target: "broken", team: "a", fault: "clock fault"}
             exp_annotations:
               description: "postgres broken: the clock of db2:5432 is ahead of that of db1:5432 by more than 500 ms."
               first_step: "Compare the time sources of the members."
@@ -59,7 +59,7 @@ tests:
       - alertname: QuorumwatchClockOutlier
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {instance: "a:10979", member: "db2:5432", node: "n", pod: "p", severity: "warning", system: "postgres", target: "broken", team: "a"}
+          - exp_labels: {instance: "a:10979", member: "db2:5432", node: "n", pod: "p", severity: "warning", system: "postgres", target: "broken", team: "a", fault: "clock fault (warning)"}
             exp_annotations:
               description: "postgres broken: the clock of db2:5432 differs from the clocks of most members by more than 100 ms."
               first_step: "Check the time service on the host of db2:5432."
@@ -80,7 +80,7 @@ tests:
       - alertname: QuorumwatchOwnClockOutlier
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {instance: "a:10979", node: "n", pod: "p", severity: "warning", system: "postgres", target: "broken", team: "a"}
+          - exp_labels: {instance: "a:10979", node: "n", pod: "p", severity: "warning", system: "postgres", target: "broken", team: "a", fault: "clock fault (warning)"}
             exp_annotations:
               description: "postgres broken: the clock of the quorumwatch host is behind the clocks of most members by more than 100 ms."
               first_step: "Check the time service on the quorumwatch host."
@@ -98,7 +98,7 @@ tests:
       - alertname: QuorumwatchClockUnproved
         eval_time: 16m
         exp_alerts:
-          - exp_labels: {member: "db2:5432", severity: "warning", state: "cannot_prove", system: "postgres", target: "broken"}
+          - exp_labels: {member: "db2:5432", severity: "warning", state: "cannot_prove", system: "postgres", target: "broken", fault: "clock fault (warning)"}
             exp_annotations:
               description: "postgres broken: for 15 minutes, quorumwatch has been unable to determine whether the clock of db2:5432 is correct, because the measurement is less precise than the tolerance."
               host: ""
@@ -115,7 +115,7 @@ tests:
       - alertname: QuorumwatchClockStepped
         eval_time: 5m
         exp_alerts:
-          - exp_labels: {direction: "forward", member: "db2:5432", severity: "warning", system: "postgres", target: "broken"}
+          - exp_labels: {direction: "forward", member: "db2:5432", severity: "warning", system: "postgres", target: "broken", fault: "clock fault (warning)"}
             exp_annotations:
               description: "postgres broken: the clock of db2:5432 was stepped forward within the last 4 minutes. Timestamps from before and after the step are not comparable."
               host: ""
@@ -136,14 +136,14 @@ tests:
       - alertname: QuorumwatchClockUnsynchronised
         eval_time: 16m
         exp_alerts:
-          - exp_labels: {member: "db2:5432", severity: "warning", source: "ntp", system: "clocks", target: "broken"}
+          - exp_labels: {member: "db2:5432", severity: "warning", source: "ntp", system: "clocks", target: "broken", fault: "clock fault (warning)"}
             exp_annotations:
               description: "clocks broken: db2:5432 has reported for 15 minutes that its clock is not synchronised, so the clock may drift. The source of this status is ntp."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchClockUnsynchronised"
               first_step: "Check that the host's time service is running and reaches its NTP servers. Starting the service may step the clock."
               summary: "A member reports that its clock is not synchronised."
-          - exp_labels: {member: "localhost", severity: "warning", source: "kernel", system: "host", target: "pod"}
+          - exp_labels: {member: "localhost", severity: "warning", source: "kernel", system: "host", target: "pod", fault: "clock fault (warning)"}
             exp_annotations:
               description: "host pod: the quorumwatch host has reported for 15 minutes that its clock is not synchronised, so the clock may drift. This is the kernel's status, which chronyd updates only if its configuration has `rtcsync`."
               host: ""
@@ -163,7 +163,7 @@ tests:
       - alertname: QuorumwatchClockStepped
         eval_time: 5m
         exp_alerts:
-          - exp_labels: {direction: "forward", member: "db2:5432", severity: "warning", system: "postgres", target: "orders"}
+          - exp_labels: {direction: "forward", member: "db2:5432", severity: "warning", system: "postgres", target: "orders", fault: "clock fault (warning)"}
             exp_annotations:
               description: "postgres orders: the clock of db2:5432 was stepped forward within the last 3 minutes. Timestamps from before and after the step are not comparable."
               host: ""

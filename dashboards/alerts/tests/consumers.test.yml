@@ -16,7 +16,7 @@ tests:
       - alertname: QuorumwatchConsumerStopped
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "critical", status: "stopped", system: "kafka", target: "broken", team: "a", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "critical", status: "stopped", system: "kafka", target: "broken", team: "a", topic: "orders", fault: "kafka broken: consumer stopped"}
             exp_annotations:
               description: "kafka broken: group shop on orders: the group has no members."
               first_step: "Check why the consumers of group shop stopped, and start them."
@@ -34,7 +34,7 @@ tests:
       - alertname: QuorumwatchConsumerForgotten
         eval_time: 3m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "warning", status: "forgotten", system: "kafka", target: "broken", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "warning", status: "forgotten", system: "kafka", target: "broken", topic: "orders", fault: "kafka broken: warnings"}
             exp_annotations:
               description: "kafka broken: the group \"shop\" has lost its committed offsets on \"orders\" while it had unconsumed messages. When it starts again, it may skip or repeat messages."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten"
@@ -52,7 +52,7 @@ tests:
       - alertname: QuorumwatchConsumerStalled
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "warning", status: "stalled", system: "kafka", target: "broken", team: "a", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "warning", status: "stalled", system: "kafka", target: "broken", team: "a", topic: "orders", fault: "kafka broken: warnings"}
             exp_annotations:
               cause: ""
               description: "kafka broken: group shop on orders: 2 of 50 partitions (17, 42) have not advanced."
@@ -74,7 +74,7 @@ tests:
       - alertname: QuorumwatchConsumerBlocked
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "warning", status: "blocked", system: "kafka", target: "broken", team: "a", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "warning", status: "blocked", system: "kafka", target: "broken", team: "a", topic: "orders", fault: "kafka broken: warnings"}
             exp_annotations:
               description: "kafka broken: group shop on orders: the backlog is blocked."
               first_step: "Find the producer that has the open transaction, and read its log."
@@ -94,7 +94,7 @@ tests:
       - alertname: QuorumwatchConsumerSlow
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "warning", status: "slow", system: "kafka", target: "broken", team: "a", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "warning", status: "slow", system: "kafka", target: "broken", team: "a", topic: "orders", fault: "kafka broken: warnings"}
             exp_annotations:
               description: "kafka broken: group shop on orders: messages are produced faster than they are consumed."
               first_step: "Check whether the producers have become faster or the consumers slower."
@@ -113,7 +113,7 @@ tests:
       - alertname: QuorumwatchTopicTruncated
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "critical", status: "truncated", system: "kafka", target: "broken", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "critical", status: "truncated", system: "kafka", target: "broken", topic: "orders", fault: "kafka broken: topic truncated"}
             exp_annotations:
               description: "kafka broken: \"orders\" was truncated, and has lost messages that the group \"shop\" had already consumed. The group's committed offset is now beyond the end of the log."
               first_step: "Stop the group \"shop\", save its offsets and tell the owner of \"orders\". Keep the group's output, which may be the only copy of the lost messages."
@@ -131,7 +131,7 @@ tests:
       - alertname: QuorumwatchConsumerLagging
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "broken", team: "a", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "broken", team: "a", topic: "orders", fault: "kafka broken: warnings"}
             exp_annotations:
               cause: ""
               description: "kafka broken: shop is more than 10 min behind on orders."
@@ -153,7 +153,7 @@ tests:
       - alertname: QuorumwatchConsumerLagLong
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {severity: "critical", system: "redis", target: "broken", team: "a", topic: "jobs"}
+          - exp_labels: {severity: "critical", system: "redis", target: "broken", team: "a", topic: "jobs", fault: "redis broken: consumer lag long"}
             exp_annotations:
               cause: ""
               description: "redis broken: the consumer is more than 2 min behind on jobs."
@@ -175,7 +175,7 @@ tests:
       - alertname: QuorumwatchRetentionOvertakes
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "critical", system: "kafka", target: "broken", team: "a", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "critical", system: "kafka", target: "broken", team: "a", topic: "orders", fault: "kafka broken: retention overtakes"}
             exp_annotations:
               description: "kafka broken: retention may soon delete messages of orders that group shop has not consumed."
               first_step: "If there is enough disk space, double the retention of orders to gain time."
@@ -193,7 +193,7 @@ tests:
       - alertname: QuorumwatchMessagesLost
         eval_time: 10m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "critical", system: "kafka", target: "broken", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "critical", system: "kafka", target: "broken", topic: "orders", fault: "kafka broken: messages lost"}
             exp_annotations:
               cause: ""
               description: "kafka broken: about 10 messages of \"orders\" were deleted in the last 15 minutes, before the group \"shop\" had read them. The latest loss was detected within the last 5 minutes."
@@ -229,7 +229,7 @@ tests:
       - alertname: QuorumwatchRebalanceStorm
         eval_time: 15m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "broken"}
+          - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "broken", fault: "kafka broken: warnings"}
             exp_annotations:
               description: "kafka broken: the group \"shop\" rebalanced about 15 times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm"
@@ -247,7 +247,7 @@ tests:
       - alertname: QuorumwatchPartitionsUnderReplicated
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "kafka", target: "broken", team: "a"}
+          - exp_labels: {severity: "warning", system: "kafka", target: "broken", team: "a", fault: "kafka broken: warnings"}
             exp_annotations:
               description: "kafka broken: partitions are under-replicated. Affected: orders."
               first_step: "Do not restart another broker in the meantime."
@@ -266,7 +266,7 @@ tests:
       - alertname: QuorumwatchCanaryLost
         eval_time: 10m
         exp_alerts:
-          - exp_labels: {severity: "critical", system: "kafka", target: "broken"}
+          - exp_labels: {severity: "critical", system: "kafka", target: "broken", fault: "kafka broken: canary lost"}
             exp_annotations:
               description: "kafka broken: in the last 15 minutes, the brokers acknowledged about 2 test messages that quorumwatch could not read back. Other producers may have lost messages too. The latest loss was detected within the last 5 minutes."
               first_step: "Check the brokers' logs for an unclean leader election or a truncated log. The messages may only be late, so also check quorumwatch_kafka_canary_late_total."
@@ -284,7 +284,7 @@ tests:
       - alertname: QuorumwatchConsumerLagging
         eval_time: 5m
         exp_alerts: &moves
-          - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "moves", topic: "orders"}
+          - exp_labels: {consumer_group: "shop", severity: "warning", system: "kafka", target: "moves", topic: "orders", fault: "kafka moves: warnings"}
             exp_annotations:
               cause: ""
               description: "kafka moves: shop is more than 10 min behind on orders."
@@ -305,7 +305,7 @@ tests:
       - alertname: QuorumwatchCanaryFails
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "kafka", target: "broken"}
+          - exp_labels: {severity: "warning", system: "kafka", target: "broken", fault: "kafka broken: warnings"}
             exp_annotations:
               description: "kafka broken: for more than 5 minutes, quorumwatch has been unable to produce or consume its test messages (the canary). Other clients may be affected too."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCanaryFails"
@@ -322,7 +322,7 @@ tests:
       - alertname: QuorumwatchRebalanceStorm
         eval_time: 16m
         exp_alerts:
-          - exp_labels: {consumer_group: "g", severity: "warning", system: "kafka", target: "strict", team: "a"}
+          - exp_labels: {consumer_group: "g", severity: "warning", system: "kafka", target: "strict", team: "a", fault: "kafka strict: warnings"}
             exp_annotations:
               description: "kafka strict: the group \"g\" rebalanced about 6 times in the last 15 minutes. Consumption stops during each rebalance unless the group rebalances incrementally."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRebalanceStorm"
@@ -336,7 +336,7 @@ tests:
       - alertname: QuorumwatchMessagesLost
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "critical", target: "bus", system: "nats", consumer_group: "workers", topic: "jobs"}
+          - exp_labels: {severity: "critical", target: "bus", system: "nats", consumer_group: "workers", topic: "jobs", fault: "nats bus: messages lost"}
             exp_annotations:
               cause: ""
               description: "nats bus: at least 10 messages of \"jobs\" were deleted in the last 15 minutes, before the group \"workers\" had read them. The latest loss was detected within the last 10 minutes."

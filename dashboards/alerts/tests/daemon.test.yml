@@ -14,7 +14,7 @@ tests:
       - alertname: QuorumwatchLoopLag
         eval_time: 11m
         exp_alerts:
-          - exp_labels: {instance: "broken", severity: "warning"}
+          - exp_labels: {instance: "broken", severity: "warning", fault: "quorumwatch: loop lag (warning)"}
             exp_annotations:
               description: "The daemon on broken is short of CPU time, so its round-trip times and timeouts are inaccurate. In the last 5 minutes, 1% of its work was delayed by 990ms or more."
               first_step: "Check the CPU limit of the daemon and the load of its host. Give the daemon one core, or probe less often."
@@ -37,7 +37,7 @@ tests:
       - alertname: QuorumwatchMemoryNearLimit
         eval_time: 11m
         exp_alerts:
-          - exp_labels: {instance: "broken", severity: "warning"}
+          - exp_labels: {instance: "broken", severity: "warning", fault: "quorumwatch: memory near limit (warning)"}
             exp_annotations:
               description: "The daemon on broken uses 70% of its memory limit, without reclaimable cache. An outage of many targets can add half to the daemon's memory, and the kernel would then kill it."
               first_step: "Raise the daemon's memory limit to twice the memory in use."
@@ -55,13 +55,13 @@ tests:
       - alertname: QuorumwatchRoundsMissed
         eval_time: 15m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
+          - exp_labels: {severity: "warning", system: "etcd", target: "broken", fault: "quorumwatch: rounds missed (warning)"}
             exp_annotations:
               description: "etcd broken: quorumwatch skipped about 15 probe rounds in the last 15 minutes, so it may detect a fault late. The previous round was still running, or the daemon was delayed."
               first_step: "If many targets are affected, check the daemon's CPU limit. Otherwise increase this target's `interval`, or lower its `timeout`."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed"
               summary: "quorumwatch skipped probe rounds of a target."
-          - exp_labels: {severity: "warning", system: "etcd", target: "owned", team: "a"}
+          - exp_labels: {severity: "warning", system: "etcd", target: "owned", team: "a", fault: "quorumwatch: rounds missed (warning)"}
             exp_annotations:
               description: "etcd owned: quorumwatch skipped about 15 probe rounds in the last 15 minutes, so it may detect a fault late. The previous round was still running, or the daemon was delayed. The daemon on n1 skipped the most."
               first_step: "If many targets are affected, check the daemon's CPU limit. Otherwise increase this target's `interval`, or lower its `timeout`."
@@ -89,7 +89,7 @@ tests:
       - alertname: QuorumwatchConfigNotLoaded
         eval_time: 2m
         exp_alerts:
-          - exp_labels: {instance: "broken", severity: "warning"}
+          - exp_labels: {instance: "broken", severity: "warning", fault: "quorumwatch: config not loaded (warning)"}
             exp_annotations:
               description: "The daemon on broken could not load the configuration on disk. The previous configuration is still active, and a restart will fail. The log shows the error."
               first_step: "Fix the file, check it with `quorumwatch check`, and reload the daemon. Do not restart the daemon until the check passes."
@@ -109,7 +109,7 @@ tests:
       - alertname: QuorumwatchMembersNotFound
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
+          - exp_labels: {severity: "warning", system: "etcd", target: "broken", fault: "etcd broken: warnings"}
             exp_annotations:
               description: "etcd broken: the discovery of members is failing. A DNS name does not resolve. The account lacks permission to read Pods or EndpointSlices. Known members are still probed, but new members are not discovered."
               first_step: "Read the error in the daemon's log, and repair the file, the DNS name or the access to Kubernetes that it names."
@@ -131,13 +131,13 @@ tests:
       - alertname: QuorumwatchTaskFailed
         eval_time: 5m
         exp_alerts:
-          - exp_labels: {instance: "broken", severity: "warning"}
+          - exp_labels: {instance: "broken", severity: "warning", fault: "quorumwatch: task failed (warning)"}
             exp_annotations: &failed
               description: "The daemon on broken had an internal error, was killed or went down with its host. It monitored nothing while it was down."
               first_step: "Read the daemon's last log lines before the restart, and check the kernel log for an out-of-memory kill."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTaskFailed"
               summary: "quorumwatch crashed or was killed, and has restarted."
-          - exp_labels: {instance: "restarted", severity: "warning"}
+          - exp_labels: {instance: "restarted", severity: "warning", fault: "quorumwatch: task failed (warning)"}
             exp_annotations:
               description: "The daemon on restarted had an internal error, was killed or went down with its host, and restarted within the last 4 minutes. It monitored nothing while it was down."
               first_step: "Read the daemon's last log lines before the restart, and check the kernel log for an out-of-memory kill."
@@ -154,7 +154,7 @@ tests:
       - alertname: QuorumwatchSeriesDropped
         eval_time: 5m
         exp_alerts:
-          - exp_labels: {instance: "broken", severity: "warning"}
+          - exp_labels: {instance: "broken", severity: "warning", fault: "quorumwatch: series dropped (warning)"}
             exp_annotations:
               description: "The daemon on broken has reached its series limit, and dropped about 7 samples in the last 15 minutes. Dashboards lack some series of the largest targets, but outages still page."
               first_step: "Select fewer consumer groups, topics or queues in the largest targets, or split the targets between two daemons."
@@ -170,7 +170,7 @@ tests:
       - alertname: QuorumwatchWallClockJumped
         eval_time: 5m
         exp_alerts:
-          - exp_labels: {instance: "broken", severity: "warning"}
+          - exp_labels: {instance: "broken", severity: "warning", fault: "clock fault (warning)"}
             exp_annotations:
               description: "The clock of broken was stepped in the last 15 minutes. Timestamps in logs and alerts have shifted. Measurements of lag and round-trip time are not affected."
               first_step: "Check that the clock is now correct, for example with `chronyc tracking`. If it keeps jumping, check that only one time service runs."
@@ -195,36 +195,36 @@ tests:
       - alertname: QuorumwatchNotificationsFail
         eval_time: 5m
         exp_alerts:
-          - exp_labels: {alertmanager: "http://a", instance: "single", severity: "critical"}
+          - exp_labels: {alertmanager: "http://a", instance: "single", severity: "critical", fault: "quorumwatch: notifications fail"}
             exp_annotations:
-              description: "The daemon on single cannot deliver any alert. http://a has not acknowledged notifications for more than 1 minute, and no other Alertmanager works, so the alerts are queued."
-              first_step: "Check whether http://a is running and reachable from single. Until delivery works, watch the status page for firing alerts."
+              description: "The daemon on single has alerts that it cannot deliver. http://a has been unreachable or has rejected them for more than 1 minute, and no other Alertmanager accepts all of them."
+              first_step: "Check whether http://a is running and reachable from single, and read the delivery error in the daemon's log. Until delivery works, watch the status page for firing alerts."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail"
               summary: "quorumwatch cannot deliver alerts to any Alertmanager."
-          - exp_labels: {alertmanager: "http://a", instance: "both", severity: "critical"}
+          - exp_labels: {alertmanager: "http://a", instance: "both", severity: "critical", fault: "quorumwatch: notifications fail"}
             exp_annotations:
-              description: "The daemon on both cannot deliver any alert. http://a has not acknowledged notifications for more than 1 minute, and no other Alertmanager works, so the alerts are queued."
-              first_step: "Check whether http://a is running and reachable from both. Until delivery works, watch the status page for firing alerts."
+              description: "The daemon on both has alerts that it cannot deliver. http://a has been unreachable or has rejected them for more than 1 minute, and no other Alertmanager accepts all of them."
+              first_step: "Check whether http://a is running and reachable from both, and read the delivery error in the daemon's log. Until delivery works, watch the status page for firing alerts."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail"
               summary: "quorumwatch cannot deliver alerts to any Alertmanager."
-          - exp_labels: {alertmanager: "http://b", instance: "both", severity: "critical"}
+          - exp_labels: {alertmanager: "http://b", instance: "both", severity: "critical", fault: "quorumwatch: notifications fail"}
             exp_annotations:
-              description: "The daemon on both cannot deliver any alert. http://b has not acknowledged notifications for more than 1 minute, and no other Alertmanager works, so the alerts are queued."
-              first_step: "Check whether http://b is running and reachable from both. Until delivery works, watch the status page for firing alerts."
+              description: "The daemon on both has alerts that it cannot deliver. http://b has been unreachable or has rejected them for more than 1 minute, and no other Alertmanager accepts all of them."
+              first_step: "Check whether http://b is running and reachable from both, and read the delivery error in the daemon's log. Until delivery works, watch the status page for firing alerts."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail"
               summary: "quorumwatch cannot deliver alerts to any Alertmanager."
-          - exp_labels: {alertmanager: "http://a", instance: "one", severity: "warning"}
+          - exp_labels: {alertmanager: "http://a", instance: "one", severity: "warning", fault: "quorumwatch: notifications fail (warning)"}
             exp_annotations:
-              description: "http://a has not acknowledged notifications from the daemon on one for more than 1 minute. Another Alertmanager of this daemon is not failing."
+              description: "http://a has not accepted some alerts of the daemon on one for more than 1 minute. Another Alertmanager of this daemon is not failing."
               first_step: "Check whether http://a is running, and read the delivery error in the daemon's log."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail"
               summary: "quorumwatch cannot deliver alerts to one of its Alertmanagers."
       - alertname: QuorumwatchNotificationsFail
         eval_time: 7m
         exp_alerts:
-          - exp_labels: {alertmanager: "http://a", instance: "both", severity: "warning"}
+          - exp_labels: {alertmanager: "http://a", instance: "both", severity: "warning", fault: "quorumwatch: notifications fail (warning)"}
             exp_annotations:
-              description: "http://a has not acknowledged notifications from the daemon on both for more than 1 minute. Another Alertmanager of this daemon is not failing."
+              description: "http://a has not accepted some alerts of the daemon on both for more than 1 minute. Another Alertmanager of this daemon is not failing."
               first_step: "Check whether http://a is running, and read the delivery error in the daemon's log."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNotificationsFail"
               summary: "quorumwatch cannot deliver alerts to one of its Alertmanagers."
@@ -238,7 +238,7 @@ tests:
       - alertname: QuorumwatchRuleFails
         eval_time: 8m
         exp_alerts:
-          - exp_labels: {rule_group: "broken", severity: "warning"}
+          - exp_labels: {rule_group: "broken", severity: "warning", fault: "quorumwatch: rule fails (warning)"}
             exp_annotations:
               description: "Rules in the group \"broken\" failed to evaluate in the last 5 minutes. While a rule fails, its alerts can neither fire nor resolve."
               first_step: "Read the rule's error at /api/v1/rules of the daemon, and fix or remove the rule."
@@ -254,7 +254,7 @@ tests:
       - alertname: QuorumwatchAlertStateNotSaved
         eval_time: 8m
         exp_alerts:
-          - exp_labels: {instance: "broken", severity: "warning"}
+          - exp_labels: {instance: "broken", severity: "warning", fault: "quorumwatch: alert state not saved (warning)"}
             exp_annotations:
               description: "The daemon on broken cannot save its alert state. Alerts are still delivered, but a restart would lose how long they have been pending."
               first_step: "Check the free space and the permissions of the directory in --storage.path. Avoid a restart until the state is saved again."
@@ -271,7 +271,7 @@ tests:
       - alertname: QuorumwatchPeersSilent
         eval_time: 11m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "kafka", target: "broken"}
+          - exp_labels: {severity: "warning", system: "kafka", target: "broken", fault: "kafka broken: warnings"}
             exp_annotations:
               description: "kafka broken: 2 daemons that take precedence for this target do not respond, so this daemon probes the target. If the cause is a network partition, the target is probed twice."
               first_step: "Find the silent daemons on the status page, and start them. If a host is gone for good, remove it from `placement.peers`."
@@ -293,7 +293,7 @@ tests:
       - alertname: QuorumwatchPeersSilent
         eval_time: 11m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "nodes", target: "mesh", member: "node3", host: "node3"}
+          - exp_labels: {severity: "warning", system: "nodes", target: "mesh", member: "node3", host: "node3", fault: "nodes mesh: warnings"}
             exp_annotations:
               description: "nodes mesh: the quorumwatch daemon on node3 is probably not running, so that node's clock and disks are not monitored. The node is reachable, but its STAMP reflector does not reply."
               first_step: "Check whether the daemon on node3 is running, and whether its UDP port is open."
@@ -314,7 +314,7 @@ tests:
       - alertname: QuorumwatchTargetDown
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: a}
+          - exp_labels: {severity: critical, system: redis, target: a, fault: "redis a: outage"}
             exp_annotations:
               cause: ""
               description: "redis a: The login fails."
@@ -323,7 +323,7 @@ tests:
               resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchTargetDown"
               summary: "All members of the target are unreachable or return errors."
-          - exp_labels: {severity: critical, system: redis, target: a, worsened: outage}
+          - exp_labels: {severity: critical, system: redis, target: a, worsened: outage, fault: "redis a: outage (worsened: outage)"}
             exp_annotations:
               cause: ""
               description: "redis a: No reply."
@@ -335,7 +335,7 @@ tests:
       - alertname: QuorumwatchDiskFault
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {severity: critical, cause: disk_fault, host: h}
+          - exp_labels: {severity: critical, cause: disk_fault, host: h, fault: "host h: disk fault"}
             exp_annotations:
               description: "A leader is affected."
               first_step: "New."

@@ -11,7 +11,7 @@ tests:
       - alertname: QuorumwatchViewsDiffer
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "cassandra"}
+          - exp_labels: {severity: "warning", target: "broken", system: "cassandra", fault: "cassandra broken: warnings"}
             exp_annotations:
               description: "cassandra broken: a member cannot reach 2 running nodes, so the network may be partitioned. n1 reports an unreachable node."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchViewsDiffer"
@@ -26,7 +26,7 @@ tests:
       - alertname: QuorumwatchMemberDown
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "cassandra"}
+          - exp_labels: {severity: "warning", target: "broken", system: "cassandra", fault: "cassandra broken: warnings"}
             exp_annotations:
               description: "cassandra broken: the cluster has reported 1 of its nodes as down for 10 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberDown"
@@ -41,7 +41,7 @@ tests:
       - alertname: QuorumwatchFlowControl
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "mysql"}
+          - exp_labels: {severity: "warning", target: "broken", system: "mysql", fault: "mysql broken: warnings"}
             exp_annotations:
               description: "mysql broken: a slow node pauses the writes of the whole cluster 50% of the time."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchFlowControl"
@@ -56,7 +56,7 @@ tests:
       - alertname: QuorumwatchErrantTransactions
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "mysql", member: "n1"}
+          - exp_labels: {severity: "warning", target: "broken", system: "mysql", member: "n1", fault: "mysql broken: warnings"}
             exp_annotations:
               description: "mysql broken: the replica n1 has 3 transactions that its primary does not have. A failover to this replica would spread the difference or break replication."
               host: ""
@@ -72,7 +72,7 @@ tests:
       - alertname: QuorumwatchSchemaDisagreement
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "cassandra", member: "n1"}
+          - exp_labels: {severity: "warning", target: "broken", system: "cassandra", member: "n1", fault: "cassandra broken: warnings"}
             exp_annotations:
               description: "cassandra broken: the schema version of n1 differs from that of most other nodes. Queries that use a recent schema change may fail there."
               host: ""
@@ -88,7 +88,7 @@ tests:
       - alertname: QuorumwatchReplacementFailed
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "cassandra"}
+          - exp_labels: {severity: "warning", target: "broken", system: "cassandra", fault: "cassandra broken: warnings"}
             exp_annotations:
               description: "cassandra broken: a node started to replace another node and then stopped responding. One replica of its data is missing."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplacementFailed"
@@ -103,7 +103,7 @@ tests:
       - alertname: QuorumwatchStaleReads
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "cassandra", member: "n1"}
+          - exp_labels: {severity: "warning", target: "broken", system: "cassandra", member: "n1", fault: "cassandra broken: warnings"}
             exp_annotations:
               description: "cassandra broken: reads at consistency level ONE through n1 return stale data. They lack a write that was made 30 seconds ago."
               host: ""
@@ -124,7 +124,7 @@ tests:
       - alertname: QuorumwatchCircuitBreakerTripped
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "leftover", system: "cockroachdb", member: "n1"}
+          - exp_labels: {severity: "warning", target: "leftover", system: "cockroachdb", member: "n1", fault: "cockroachdb leftover: warnings"}
             exp_annotations:
               description: "cockroachdb leftover: 1 replica on n1 has a tripped circuit breaker, so requests to it fail. All nodes are live, and no range is reported as unavailable."
               host: ""
@@ -140,7 +140,7 @@ tests:
       - alertname: QuorumwatchClockNearMaxOffset
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "cockroachdb", member: "n1"}
+          - exp_labels: {severity: "warning", target: "broken", system: "cockroachdb", member: "n1", fault: "clock fault (warning)"}
             exp_annotations:
               description: "cockroachdb broken: the clock offset of n1 has reached 50% of the cluster's `max-offset`. The node shuts down at 80%."
               host: ""
@@ -167,7 +167,7 @@ tests:
       - alertname: QuorumwatchStaleReads
         eval_time: 2m
         exp_alerts:
-          - exp_labels: {member: "c1", severity: "warning", system: "cassandra", target: "strict", team: "a"}
+          - exp_labels: {member: "c1", severity: "warning", system: "cassandra", target: "strict", team: "a", fault: "cassandra strict: warnings"}
             exp_annotations:
               description: "cassandra strict: reads at consistency level ONE through c1 return stale data. They lack a write that was made 5 seconds ago."
               host: ""

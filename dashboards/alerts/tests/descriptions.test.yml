@@ -16,7 +16,7 @@ tests:
       - alertname: QuorumwatchSplitBrainAcrossDaemons
         eval_time: 30s
         exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: t}
+          - exp_labels: {severity: critical, system: redis, target: t, fault: "redis t: split brain"}
             exp_annotations:
               cause: ""
               description: "redis t: 2 members are leaders at the same time, and none is fenced. a:1 is the leader as seen from db-1. b:1 is the leader as seen from b. b:1 was promoted within the last minute. If both sides take writes, their data will differ, and the writes of one side will be lost."
@@ -36,7 +36,7 @@ tests:
       - alertname: QuorumwatchElectionStorm
         eval_time: 15s
         exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: t, window: 1m}
+          - exp_labels: {severity: critical, system: redis, target: t, window: 1m, fault: "redis t: election storm"}
             exp_annotations:
               cause: ""
               description: "redis t: there were 12 leader elections in the last minute. Writes can fail or wait during each election. The recent leaders were a:1, b:1, c:1."
@@ -57,7 +57,7 @@ tests:
       - alertname: QuorumwatchSplitBrain
         eval_time: 15s
         exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: t}
+          - exp_labels: {severity: critical, system: redis, target: t, fault: "redis t: split brain"}
             exp_annotations:
               cause: ""
               description: "redis t: two primaries."
@@ -69,7 +69,7 @@ tests:
       - alertname: QuorumwatchQuorumLost
         eval_time: 15s
         exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: t}
+          - exp_labels: {severity: critical, system: redis, target: t, fault: "redis t: no failover"}
             exp_annotations:
               cause: ""
               description: "redis t: no quorum."
@@ -88,7 +88,7 @@ tests:
       - alertname: QuorumwatchElectionStorm
         eval_time: 4m
         exp_alerts:
-          - exp_labels: {severity: critical, system: consul, target: t, window: 1m}
+          - exp_labels: {severity: critical, system: consul, target: t, window: 1m, fault: "consul t: election storm"}
             exp_annotations:
               cause: "The response time of a:1 has risen to 710ms. "
               description: "consul t: there were 12 leader elections in the last minute. Writes can fail or wait during each election."
@@ -108,21 +108,21 @@ tests:
       - alertname: QuorumwatchCertificateExpires
         eval_time: 2m
         exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: t, member: "a:1", part: leaf}
+          - exp_labels: {severity: critical, system: redis, target: t, member: "a:1", part: leaf, fault: "redis t: certificate expires"}
             exp_annotations:
               description: "redis t: the certificate of a:1 expired 1 day ago, so connections that depend on it fail."
               first_step: "Renew the certificate of a:1 and reload the server. If the CA changes, all clients and servers must trust the new CA first."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires"
               summary: "TLS certificate has expired or expires soon."
-          - exp_labels: {severity: critical, system: redis, target: t, member: "b:1", part: authority}
+          - exp_labels: {severity: critical, system: redis, target: t, member: "b:1", part: authority, fault: "redis t: certificate expires"}
             exp_annotations:
               description: "redis t: a CA certificate of b:1 expires in 1 hour 1 minute. After that, connections that depend on it fail."
               first_step: "Renew the certificate of b:1 and reload the server. If the CA changes, all clients and servers must trust the new CA first. If this CA is retired and nothing depends on it, remove it from the bundle instead."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateExpires"
               summary: "TLS certificate has expired or expires soon."
-          - exp_labels: {severity: critical, system: redis, target: t, member: c.crt, part: file}
+          - exp_labels: {severity: critical, system: redis, target: t, member: c.crt, part: file, fault: "redis t: certificate expires"}
             exp_annotations:
               description: "redis t: the certificate in c.crt expires in 21 minutes. After that, connections that depend on it fail."
               first_step: "Renew the certificate of c.crt and reload the server. If the CA changes, all clients and servers must trust the new CA first."

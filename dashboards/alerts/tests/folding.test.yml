@@ -76,7 +76,7 @@ tests:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 6m45s
         exp_samples:
-          - {labels: '{alertname="QuorumwatchLinkFault",severity="critical"}', value: 1}
+          - {labels: '{alertname="QuorumwatchLinkFault",severity="warning"}', value: 1}
           - {labels: '{alertname="QuorumwatchDiskFault",severity="critical"}', value: 1}
           - {labels: '{alertname="QuorumwatchReplicationLinkDown",severity="warning"}', value: 1}
   - name: a cause folds only its own kind of symptom, on its own members and daemon
@@ -202,7 +202,6 @@ tests:
   - name: an isolated member raises one warning, for as long as that warning is sent
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_causes_explain', values: "1x40"}
       - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="member_isolated",host="h"}', values: "1x40"}
       - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "2x28 stale"}
       - {series: 'quorumwatch_problem_info{code="link_down",severity="warning",system="etcd",target="a",member="h:1"}', values: "1x28 stale"}
@@ -228,7 +227,7 @@ tests:
       - alertname: QuorumwatchReplicationLinkDown
         eval_time: 2m
         exp_alerts:
-          - exp_labels: {severity: warning, system: etcd, target: a, member: "h:1"}
+          - exp_labels: {severity: warning, system: etcd, target: a, member: "h:1", fault: "etcd a: warnings"}
             exp_annotations:
               cause: "h:1 is not exchanging data. "
               description: "etcd a: h:1 is not replicating."

@@ -11,7 +11,7 @@ tests:
       - alertname: QuorumwatchUnfencedTakeover
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "critical", target: "broken", system: "pacemaker", member: "n1", scope: "vip"}
+          - exp_labels: {severity: "critical", target: "broken", system: "pacemaker", member: "n1", scope: "vip", fault: "pacemaker broken: split brain"}
             exp_annotations:
               description: "pacemaker broken: the resource \"vip\" may be running on two nodes. n1 has started it, but fencing is disabled, so it may also still run on a lost node."
               first_step: "Check whether the lost node is running. If both nodes run the resource, power off the one that clients do not use. Compare their data before it rejoins."
@@ -29,7 +29,7 @@ tests:
       - alertname: QuorumwatchNodeUnclean
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "critical", target: "broken", system: "pacemaker"}
+          - exp_labels: {severity: "critical", target: "broken", system: "pacemaker", fault: "pacemaker broken: node unclean"}
             exp_annotations:
               description: "pacemaker broken: 1 node is lost and has not been fenced. Pacemaker will not start the resources of an unclean node elsewhere."
               first_step: "Check whether the unclean node still serves clients. Power it off only if the other nodes can take over. Run `stonith_admin --confirm` only when you are certain that it is off."
@@ -44,7 +44,7 @@ tests:
       - alertname: QuorumwatchFencingUnavailable
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "pacemaker"}
+          - exp_labels: {severity: "warning", target: "broken", system: "pacemaker", fault: "pacemaker broken: warnings"}
             exp_annotations:
               description: "pacemaker broken: Pacemaker cannot fence a lost node: fencing is disabled, has failed or has no running device. After a network partition, resources may run twice or not at all."
               first_step: "Repair or add the fence device. Enable fencing only after that, because Pacemaker starts no resource if fencing is enabled without a device."
@@ -59,7 +59,7 @@ tests:
       - alertname: QuorumwatchMaintenanceForgotten
         eval_time: 250m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "pacemaker"}
+          - exp_labels: {severity: "warning", target: "broken", system: "pacemaker", fault: "pacemaker broken: warnings"}
             exp_annotations:
               description: "pacemaker broken: 2 nodes have been in maintenance mode for 4 hours. Resources in maintenance mode are neither monitored nor failed over."
               first_step: "Find out whether the maintenance is over. Check that the resources run where the cluster expects them before you turn maintenance mode off."
@@ -76,7 +76,7 @@ tests:
       - alertname: QuorumwatchBackendDegraded
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "haproxy", member: "n1", backend: "web"}
+          - exp_labels: {severity: "warning", target: "broken", system: "haproxy", member: "n1", backend: "web", fault: "haproxy broken: warnings"}
             exp_annotations:
               description: "haproxy broken: the backend \"web\" on n1 has only 1 usable server."
               first_step: "Start the servers that are down. If they were retired, disable them in the proxy."
@@ -92,7 +92,7 @@ tests:
       - alertname: QuorumwatchBackendUneven
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "haproxy", member: "n1", backend: "web"}
+          - exp_labels: {severity: "warning", target: "broken", system: "haproxy", member: "n1", backend: "web", fault: "haproxy broken: warnings"}
             exp_annotations:
               description: "haproxy broken: a server of the backend \"web\" on n1 has 3 times the load of the other servers, adjusted for weight, so its requests may be slow."
               first_step: "Check whether the other servers have reached `maxconn`. If old connections cause the imbalance, make the clients reconnect."
@@ -108,7 +108,7 @@ tests:
       - alertname: QuorumwatchBackendFailing
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "haproxy", member: "n1", backend: "web"}
+          - exp_labels: {severity: "warning", target: "broken", system: "haproxy", member: "n1", backend: "web", fault: "haproxy broken: warnings"}
             exp_annotations:
               description: "haproxy broken: a server of the backend \"web\" on n1 fails 100% of its requests, and the proxy keeps using it."
               first_step: "If the other servers are healthy, disable the failing server in the proxy. Then read its log."
@@ -126,7 +126,7 @@ tests:
       - alertname: QuorumwatchDnsBehind
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "critical", target: "broken", system: "dns", member: "n1", name: "db.example"}
+          - exp_labels: {severity: "critical", target: "broken", system: "dns", member: "n1", name: "db.example", fault: "dns broken: dns behind"}
             exp_annotations:
               cause: ""
               description: "dns broken: n1 has returned a stale address for \"db.example\" for 1 minute 30 seconds. Its clients may connect to the wrong server."
@@ -152,7 +152,7 @@ tests:
       - alertname: QuorumwatchBackendOnBackup
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "haproxy", target: "works", member: "n1", backend: "web"}
+          - exp_labels: {severity: "warning", system: "haproxy", target: "works", member: "n1", backend: "web", fault: "haproxy works: warnings"}
             exp_annotations:
               description: "haproxy works: the backend \"web\" on n1 has no usable regular server, so its backup servers receive all requests."
               first_step: "Check whether the backup servers provide the service or only a maintenance page. Start the regular servers, or roll back their latest deployment."
@@ -188,7 +188,7 @@ tests:
       - alertname: QuorumwatchDnsServersDisagree
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "dns", target: "broken", name: "db"}
+          - exp_labels: {severity: "warning", system: "dns", target: "broken", name: "db", fault: "dns broken: warnings"}
             exp_annotations:
               description: "dns broken: the authoritative servers return entirely different answers for \"db\". The address that a client gets depends on the server that its resolver queries."
               first_step: "Find out which answer is correct. Then fix the record on the primary DNS server, increase the serial and reload the zone."
@@ -206,21 +206,21 @@ tests:
       - alertname: QuorumwatchCertificateInvalid
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "critical", system: "certificates", target: "api", member: "n0", reason: "wrong_name"}
+          - exp_labels: {severity: "critical", system: "certificates", target: "api", member: "n0", reason: "wrong_name", fault: "certificates api: certificate invalid"}
             exp_annotations:
               description: "certificates api: clients that verify the certificate of n0 cannot connect, because it is for another name."
               first_step: "Compare the names in the certificate of n0 with the name that clients use. If the certificate was just replaced and the previous one is still valid, restore it."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateInvalid"
               summary: "Clients reject a TLS certificate."
-          - exp_labels: {severity: "critical", system: "certificates", target: "api", member: "n1", reason: "untrusted"}
+          - exp_labels: {severity: "critical", system: "certificates", target: "api", member: "n1", reason: "untrusted", fault: "certificates api: certificate invalid"}
             exp_annotations:
               description: "certificates api: clients that verify the certificate of n1 cannot connect, because it has no valid chain to a trusted CA."
               first_step: "Check that n1 sends its full certificate chain, and that clients trust the CA. If the certificate was just replaced and the previous one is still valid, restore it."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchCertificateInvalid"
               summary: "Clients reject a TLS certificate."
-          - exp_labels: {severity: "critical", system: "certificates", target: "api", member: "n2", reason: "not_yet_valid"}
+          - exp_labels: {severity: "critical", system: "certificates", target: "api", member: "n2", reason: "not_yet_valid", fault: "certificates api: certificate invalid"}
             exp_annotations:
               description: "certificates api: clients that verify the certificate of n2 cannot connect, because it is not valid yet."
               first_step: "Compare the start date of the certificate of n2 with the current time. If the certificate was just replaced and the previous one is still valid, restore it."
@@ -238,7 +238,7 @@ tests:
       - alertname: QuorumwatchDnsTtlTooLong
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "dns", name: "db.example"}
+          - exp_labels: {severity: "warning", target: "broken", system: "dns", name: "db.example", fault: "dns broken: warnings"}
             exp_annotations:
               description: "dns broken: after a failover, clients may keep using the old address of \"db.example\" for 5 minutes, which is longer than `failover_budget` allows. Nothing fails at present."
               first_step: "Lower the TTL of the record. If this delay is acceptable, increase `failover_budget` instead."
@@ -255,7 +255,7 @@ tests:
       - alertname: QuorumwatchCertificateExpires
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "critical", target: "broken", system: "etcd", member: "n1", part: "leaf"}
+          - exp_labels: {severity: "critical", target: "broken", system: "etcd", member: "n1", part: "leaf", fault: "etcd broken: certificate expires"}
             exp_annotations:
               description: "etcd broken: the certificate of n1 expires in 1 day. After that, connections that depend on it fail."
               first_step: "Renew the certificate of n1 and reload the server. If the CA changes, all clients and servers must trust the new CA first."
@@ -271,7 +271,7 @@ tests:
       - alertname: QuorumwatchCertificateExpires
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "critical", target: "bundle", system: "certificates", member: "ca.pem", part: "authority"}
+          - exp_labels: {severity: "critical", target: "bundle", system: "certificates", member: "ca.pem", part: "authority", fault: "certificates bundle: certificate expires"}
             exp_annotations:
               description: "certificates bundle: a CA certificate of ca.pem expired 1 hour ago, so connections that depend on it fail."
               first_step: "Renew the certificate of ca.pem and reload the server. If the CA changes, all clients and servers must trust the new CA first. If this CA is retired and nothing depends on it, remove it from the bundle instead."
@@ -291,7 +291,7 @@ tests:
       - alertname: QuorumwatchCertificateOverdue
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "etcd", member: "n1", part: "leaf"}
+          - exp_labels: {severity: "warning", target: "broken", system: "etcd", member: "n1", part: "leaf", fault: "etcd broken: warnings"}
             exp_annotations:
               description: "etcd broken: the certificate of n1 expires in 12 days, and should have been renewed by now."
               first_step: "Find out why the renewal has not happened. Renew the certificate, and reload the server."
@@ -307,7 +307,7 @@ tests:
       - alertname: QuorumwatchCertificateRefused
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "critical", target: "broken", system: "etcd", member: "n1", reason: "expired"}
+          - exp_labels: {severity: "critical", target: "broken", system: "etcd", member: "n1", reason: "expired", fault: "etcd broken: certificate refused"}
             exp_annotations:
               cause: ""
               description: "etcd broken: the next TLS handshake of n1 will fail. By its clock, a certificate is expired, although it is valid by the clock of the quorumwatch host."
@@ -324,7 +324,7 @@ tests:
       - alertname: QuorumwatchCertificateNotLoaded
         eval_time: 70m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "certificates", member: "n1"}
+          - exp_labels: {severity: "warning", target: "broken", system: "certificates", member: "n1", fault: "certificates broken: warnings"}
             exp_annotations:
               description: "certificates broken: n1 still serves an old certificate, although its certificate file has been renewed. Connections will fail when the old one expires."
               first_step: "Reload the server. If that needs a restart, restart one member at a time, and move the leadership away first."
@@ -342,7 +342,7 @@ tests:
       - alertname: QuorumwatchPathsLost
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "critical", target: "broken", system: "multipath", map: "mpatha"}
+          - exp_labels: {severity: "critical", target: "broken", system: "multipath", map: "mpatha", fault: "multipath broken: paths lost"}
             exp_annotations:
               description: "multipath broken: the device \"mpatha\" has no active path, so its I/O hangs or fails."
               first_step: "Run `multipath -ll` on the host, and restore one path of \"mpatha\". Do not disable queueing, because that fails all queued I/O."
@@ -359,7 +359,7 @@ tests:
       - alertname: QuorumwatchPathsDegraded
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "multipath", map: "mpatha"}
+          - exp_labels: {severity: "warning", target: "broken", system: "multipath", map: "mpatha", fault: "multipath broken: warnings"}
             exp_annotations:
               description: "multipath broken: the device \"mpatha\" has lost redundancy, and has only 1 usable path left."
               first_step: "Run `multipath -ll` on the host to find the failed paths. Repair their link, or log in to their portal again."
@@ -376,7 +376,7 @@ tests:
       - alertname: QuorumwatchPathsFlap
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "multipath", map: "mpatha"}
+          - exp_labels: {severity: "warning", target: "broken", system: "multipath", map: "mpatha", fault: "multipath broken: warnings"}
             exp_annotations:
               description: "multipath broken: paths of the device \"mpatha\" have failed 3 times in the last 10 minutes. I/O can pause at each failure."
               first_step: "Run `multipath -ll` on the host, and check the error counters and the MTU of the failing link. Disable that link only if the other paths are healthy."

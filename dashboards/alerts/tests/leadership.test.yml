@@ -12,7 +12,7 @@ tests:
       - alertname: QuorumwatchStaleLeader
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {kind: "fenced", severity: "warning", system: "etcd", target: "broken"}
+          - exp_labels: {kind: "fenced", severity: "warning", system: "etcd", target: "broken", fault: "etcd broken: warnings"}
             exp_annotations:
               description: "etcd broken: a former leader has kept claiming leadership for more than 30 seconds. It cannot commit, but its clients get stale responses or none."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchStaleLeader"
@@ -28,7 +28,7 @@ tests:
       - alertname: QuorumwatchElectionStorm
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {severity: "critical", system: "etcd", target: "broken", window: "1m"}
+          - exp_labels: {severity: "critical", system: "etcd", target: "broken", window: "1m", fault: "etcd broken: election storm"}
             exp_annotations:
               cause: ""
               description: "etcd broken: there were 12 leader elections in the last minute. Writes can fail or wait during each election."
@@ -51,14 +51,14 @@ tests:
       - alertname: QuorumwatchUnplannedElections
         eval_time: 15m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
+          - exp_labels: {severity: "warning", system: "etcd", target: "broken", fault: "etcd broken: warnings"}
             exp_annotations:
               cause: ""
               description: "etcd broken: about 4 leader elections in the last 15 minutes were unplanned or of unknown cause. The latest was within the last 8 minutes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchUnplannedElections"
               first_step: "Compare the election times in `quorumwatch report` with restarts and deployments. Then read the logs of the former leaders."
               summary: "Cluster had repeated leader elections, or a lock keeps expiring."
-          - exp_labels: {severity: "warning", system: "nats", target: "flapping"}
+          - exp_labels: {severity: "warning", system: "nats", target: "flapping", fault: "nats flapping: warnings"}
             exp_annotations:
               cause: ""
               description: "nats flapping: about 3 leader elections in the last 15 minutes were unplanned or of unknown cause. The latest was within the last 9 minutes."
@@ -75,7 +75,7 @@ tests:
       - alertname: QuorumwatchUnplannedElections
         eval_time: 15m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "etcd", target: "a"}
+          - exp_labels: {severity: "warning", system: "etcd", target: "a", fault: "etcd a: warnings"}
             exp_annotations:
               cause: "The round-trip time from n1 to n2 has risen to 400ms. "
               description: "etcd a: about 4 leader elections in the last 15 minutes were unplanned or of unknown cause. The latest was within the last 8 minutes."
@@ -92,7 +92,7 @@ tests:
       - alertname: QuorumwatchEpochRegression
         eval_time: 10m
         exp_alerts:
-          - exp_labels: {severity: "critical", system: "etcd", target: "broken"}
+          - exp_labels: {severity: "critical", system: "etcd", target: "broken", fault: "etcd broken: lost or inconsistent data"}
             exp_annotations:
               description: "etcd broken: a leader epoch (term) went backwards in the last 30 minutes, so committed writes may be missing. The cause is a restored backup, a wiped disk or a different cluster. The latest decrease was within the last 6 minutes."
               first_step: "Find out whether a member was restored from a backup or lost its disk. If the whole cluster was restored, tell the owners of the data that later writes are missing."
@@ -109,7 +109,7 @@ tests:
       - alertname: QuorumwatchLeaderViewsDisagree
         eval_time: 3m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
+          - exp_labels: {severity: "warning", system: "etcd", target: "broken", fault: "etcd broken: warnings"}
             exp_annotations:
               description: "etcd broken: the members report 2 different leaders, so clients may reach the wrong one. c names b as the leader."
               first_step: "Compare the configuration and the log of each member that names a different leader with those of the majority."
@@ -118,7 +118,6 @@ tests:
   - name: QuorumwatchLeaderViewsDisagree does not repeat a split brain
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_causes_explain', values: "1x10"}
       - {series: 'quorumwatch_leader_views{system="redis",target="split"}', values: "2x10"}
       - {series: 'quorumwatch_split_brain{system="redis",target="split",kind="unfenced"}', values: "1x3 0x6"}
     promql_expr_test:
@@ -134,28 +133,12 @@ tests:
       - alertname: QuorumwatchMembersOfAnotherCluster
         eval_time: 61m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "postgres", target: "upgraded"}
+          - exp_labels: {severity: "warning", system: "postgres", target: "upgraded", fault: "postgres upgraded: warnings"}
             exp_annotations:
               description: "postgres upgraded: 1 member belongs to a different cluster, possibly the one from before an upgrade. Such a member receives none of the leader's writes."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMembersOfAnotherCluster"
               first_step: "Check that the primary has your data before you rebuild the standby, which may have the only copy."
               summary: "A standby belongs to a different cluster than its leader."
-  - name: QuorumwatchGossipViewsDiffer
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_gossip_disputed_members{system="consul",member="a",target="broken"}', values: "2x20"}
-      - {series: 'quorumwatch_gossip_disputed_members{system="consul",member="a",target="fine"}', values: "0 0 1 1 0"}
-      - {series: 'quorumwatch_gossip_disputed_members{system="consul",member="a",target="unknown"}', values: "2 stale"}
-    alert_rule_test:
-      - alertname: QuorumwatchGossipViewsDiffer
-        eval_time: 3m
-        exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "consul"}
-            exp_annotations:
-              description: "consul broken: the servers disagree about whether 2 nodes are alive. The services of such a node may not be discoverable, and its locks are lost. a has lost a node."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchGossipViewsDiffer"
-              first_step: "Compare `consul members` on each server, and check that the gossip port is open between the nodes, for TCP and UDP."
-              summary: "Consul servers disagree about which nodes are alive."
   - name: QuorumwatchLeaderWithoutLock
     interval: 1m
     input_series:
@@ -166,7 +149,7 @@ tests:
       - alertname: QuorumwatchLeaderWithoutLock
         eval_time: 2m
         exp_alerts:
-          - exp_labels: {severity: "critical", target: "broken", system: "application", member: "a", scope: "jobs"}
+          - exp_labels: {severity: "critical", target: "broken", system: "application", member: "a", scope: "jobs", fault: "application broken: leader without lock"}
             exp_annotations:
               cause: ""
               description: "application broken: a reports that it is the leader but does not hold the lock \"jobs\". Its work may be done twice."
@@ -193,13 +176,13 @@ tests:
       - alertname: QuorumwatchShardWithoutReplica
         eval_time: 11m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "uneven", system: "redis", scope: "0-9"}
+          - exp_labels: {severity: "warning", target: "uneven", system: "redis", scope: "0-9", fault: "redis uneven: warnings"}
             exp_annotations:
               description: "redis uneven: the shard with slots 0-9 has no live replica and cannot fail over."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica"
               first_step: "Check why the shard's replica is down or disconnected, or add a replica. Do not restart the shard's primary in the meantime."
               summary: "A Redis Cluster shard has no replica."
-          - exp_labels: {severity: "warning", target: "broken", system: "redis", scope: "0-16383"}
+          - exp_labels: {severity: "warning", target: "broken", system: "redis", scope: "0-16383", fault: "redis broken: warnings"}
             exp_annotations:
               description: "redis broken: the shard with slots 0-16383 has no live replica and cannot fail over."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica"
@@ -218,7 +201,7 @@ tests:
       - alertname: QuorumwatchLockNotInUse
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "redis", scope: "jobs"}
+          - exp_labels: {severity: "warning", target: "broken", system: "redis", scope: "jobs", fault: "redis broken: warnings"}
             exp_annotations:
               description: "redis broken: no live holder has ever been seen for the lock \"jobs\". Either its application is down or the name is wrong."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLockNotInUse"
@@ -234,7 +217,7 @@ tests:
       - alertname: QuorumwatchLeaderStalled
         eval_time: 2m
         exp_alerts:
-          - exp_labels: {severity: "critical", target: "broken", system: "application", member: "a"}
+          - exp_labels: {severity: "critical", target: "broken", system: "application", member: "a", fault: "application broken: leader stalled"}
             exp_annotations:
               description: "application broken: the leader a has made no progress for 6 minutes. It still reports that it is the leader, which can keep another instance from taking over."
               first_step: "Check whether a is only idle. If it is stuck, save a thread dump and restart it."
@@ -254,7 +237,7 @@ tests:
       - alertname: QuorumwatchLockCanaryFails
         eval_time: 18m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "consul"}
+          - exp_labels: {severity: "warning", target: "broken", system: "consul", fault: "consul broken: warnings"}
             exp_annotations:
               cause: ""
               description: "consul broken: 50% of quorumwatch's attempts to acquire and release a test lock (the canary) failed in the last 15 minutes. Applications may be unable to acquire their locks too. The latest failure was within the last minute."
@@ -327,7 +310,7 @@ tests:
       - alertname: QuorumwatchLeaderStalled
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {member: "a1", severity: "critical", system: "application", target: "strict", team: "a"}
+          - exp_labels: {member: "a1", severity: "critical", system: "application", target: "strict", team: "a", fault: "application strict: leader stalled"}
             exp_annotations:
               description: "application strict: the leader a1 has made no progress for 45 seconds. It still reports that it is the leader, which can keep another instance from taking over."
               first_step: "Check whether a1 is only idle. If it is stuck, save a thread dump and restart it."
@@ -342,7 +325,7 @@ tests:
       - alertname: QuorumwatchUnplannedElections
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {severity: warning, system: etcd, target: store, scope: /leader}
+          - exp_labels: {severity: warning, system: etcd, target: store, scope: /leader, fault: "etcd store: warnings"}
             exp_annotations:
               cause: ""
               description: "etcd store /leader: the lock keeps expiring, and the same holder acquires it again. Its TTL is too short for the renewal interval, or the holder keeps pausing or restarting."
@@ -362,7 +345,7 @@ tests:
       - alertname: QuorumwatchLeaderWithoutLock
         eval_time: 3m
         exp_alerts:
-          - exp_labels: {severity: critical, system: application, target: patroni, scope: /leader, member: "db1:8008"}
+          - exp_labels: {severity: critical, system: application, target: patroni, scope: /leader, member: "db1:8008", fault: "application patroni: leader without lock"}
             exp_annotations:
               cause: ""
               description: "application patroni: db1:8008 reports that it is the leader, but its lock \"/leader\" keeps expiring between renewals. Another instance can acquire the lock in each gap, and do the same work."
@@ -380,7 +363,7 @@ tests:
       - alertname: QuorumwatchQuorumLost
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {severity: "critical", system: "consul", target: "t"}
+          - exp_labels: {severity: "critical", system: "consul", target: "t", fault: "consul t: outage"}
             exp_annotations:
               description: "consul t: Text."
               cause: ""

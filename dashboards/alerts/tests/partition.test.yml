@@ -27,7 +27,7 @@ tests:
       - alertname: QuorumwatchSplitBrainAcrossDaemons
         eval_time: 30s
         exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: split}
+          - exp_labels: {severity: critical, system: redis, target: split, fault: "redis split: split brain"}
             exp_annotations:
               cause: ""
               description: "redis split: 2 members are leaders at the same time, and none is fenced. m1:6379 is the leader as seen from m1. m2:6379 is the leader as seen from m2. If both sides take writes, their data will differ, and the writes of one side will be lost."

@@ -11,7 +11,7 @@ tests:
       - alertname: QuorumwatchConsumerPoisoned
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs", status: "poison"}
+          - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs", status: "poison", fault: "rabbitmq broken: warnings"}
             exp_annotations:
               description: "rabbitmq broken: a message in \"jobs\" keeps being redelivered, and is never acknowledged. The consumer probably fails on it each time."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerPoisoned"
@@ -26,7 +26,7 @@ tests:
       - alertname: QuorumwatchConsumerFailing
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs", status: "failing"}
+          - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs", status: "failing", fault: "rabbitmq broken: warnings"}
             exp_annotations:
               description: "rabbitmq broken: the consumers of \"jobs\" fail to process messages. They reject messages, which are then dropped, or move most of them to an error, dead-letter or retry queue."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerFailing"
@@ -41,7 +41,7 @@ tests:
       - alertname: QuorumwatchMessagesAbandoned
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "redis", topic: "jobs", consumer_group: "workers", status: "abandoned"}
+          - exp_labels: {severity: "warning", target: "broken", system: "redis", topic: "jobs", consumer_group: "workers", status: "abandoned", fault: "redis broken: warnings"}
             exp_annotations:
               description: "redis broken: a message of \"jobs\" was delivered long ago, and is still unacknowledged. The group \"workers\" is making progress on the other messages."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMessagesAbandoned"
@@ -56,7 +56,7 @@ tests:
       - alertname: QuorumwatchQueueUnattended
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs", status: "unattended"}
+          - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs", status: "unattended", fault: "rabbitmq broken: warnings"}
             exp_annotations:
               description: "rabbitmq broken: the queue \"jobs\" has a backlog and no consumer. quorumwatch does not know whether it should have one."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQueueUnattended"
@@ -71,7 +71,7 @@ tests:
       - alertname: QuorumwatchDeadLettersPileUp
         eval_time: 60m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "failed"}
+          - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "failed", fault: "rabbitmq broken: warnings"}
             exp_annotations:
               description: "rabbitmq broken: the dead-letter queue \"failed\" grew by about 150 messages in the last 15 minutes, and has kept growing for over 30 minutes. These messages were not processed."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersPileUp"
@@ -87,13 +87,13 @@ tests:
       - alertname: QuorumwatchDeadLettersStuck
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs"}
+          - exp_labels: {severity: "warning", target: "broken", system: "rabbitmq", topic: "jobs", fault: "rabbitmq broken: warnings"}
             exp_annotations:
               description: "rabbitmq broken: \"jobs\" holds 900 messages that cannot be dead-lettered, because no queue accepts its dead letters."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck"
               first_step: "Check that the dead-letter exchange exists, and that a queue with free space is bound to it."
               summary: "Dead-lettered messages cannot be delivered."
-          - exp_labels: {severity: "warning", target: "broken", system: "redis", consumer_group: "workers", topic: "jobs"}
+          - exp_labels: {severity: "warning", target: "broken", system: "redis", consumer_group: "workers", topic: "jobs", fault: "redis broken: warnings"}
             exp_annotations:
               description: "redis broken: the group \"workers\" has rejected at least 2 messages of \"jobs\" with XNACK FATAL. Such messages stay pending."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDeadLettersStuck"
@@ -108,7 +108,7 @@ tests:
       - alertname: QuorumwatchEventsMissing
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "kafka", topic: "video.events"}
+          - exp_labels: {severity: "warning", target: "broken", system: "kafka", topic: "video.events", fault: "kafka broken: warnings"}
             exp_annotations:
               description: "kafka broken: in the last 15 minutes, the sequence of events in \"video.events\" had a gap, so its consumers may have missed events."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEventsMissing"
@@ -123,7 +123,7 @@ tests:
       - alertname: QuorumwatchEventsOutOfOrder
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "kafka", topic: "video.events"}
+          - exp_labels: {severity: "warning", target: "broken", system: "kafka", topic: "video.events", fault: "kafka broken: warnings"}
             exp_annotations:
               description: "kafka broken: in the last 15 minutes, events in \"video.events\" arrived after a later event of the same stream. Consumers may have applied them in the wrong order."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEventsOutOfOrder"
@@ -138,7 +138,7 @@ tests:
       - alertname: QuorumwatchEventIdCollisions
         eval_time: 20m
         exp_alerts:
-          - exp_labels: {severity: "warning", target: "broken", system: "kafka", topic: "video.events"}
+          - exp_labels: {severity: "warning", target: "broken", system: "kafka", topic: "video.events", fault: "kafka broken: warnings"}
             exp_annotations:
               description: "kafka broken: in the last 15 minutes, events in \"video.events\" reused the ID of a different event. Consumers may have dropped them as duplicates."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchEventIdCollisions"

@@ -19,7 +19,7 @@ tests:
       - alertname: QuorumwatchReplicationLag
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {member: "b:6379", scope: "0-5460", severity: "warning", system: "redis", target: "broken", team: "a"}
+          - exp_labels: {member: "b:6379", scope: "0-5460", severity: "warning", system: "redis", target: "broken", team: "a", fault: "redis broken: warnings"}
             exp_annotations:
               cause: "A disk of host h is full. "
               description: "redis broken 0-5460: b:6379 is more than 30 s behind its leader."
@@ -41,7 +41,7 @@ tests:
       - alertname: QuorumwatchReplicationLagLong
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {member: "db2:5432", severity: "critical", system: "postgres", target: "broken", team: "a"}
+          - exp_labels: {member: "db2:5432", severity: "critical", system: "postgres", target: "broken", team: "a", fault: "postgres broken: replication lag"}
             exp_annotations:
               description: "postgres broken: db2:5432 is more than 10 min behind its leader."
               first_step: "Check whether the lag is falling."
@@ -50,23 +50,6 @@ tests:
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationLagLong"
               summary: "Replication lag exceeds the critical threshold."
       - {alertname: QuorumwatchReplicationLagLong, eval_time: 2m, exp_alerts: []}
-  - name: QuorumwatchReplicationHidden
-    interval: 1m
-    input_series:
-      - {series: 'quorumwatch_postgres_hidden{system="postgres",target="broken",member="db1:5432",part="senders"}', values: "1x20"}
-      - {series: 'quorumwatch_postgres_hidden{system="postgres",target="broken",member="db2:5432",part="receiver"}', values: "1x20"}
-      - {series: 'quorumwatch_postgres_hidden{system="postgres",target="fine",member="db1:5432",part="history"}', values: "1x20"}
-      - {series: 'quorumwatch_postgres_hidden{system="postgres",target="unknown",member="db1:5432",part="senders"}', values: "1x9 stale"}
-    alert_rule_test:
-      - alertname: QuorumwatchReplicationHidden
-        eval_time: 16m
-        exp_alerts:
-          - exp_labels: {severity: "warning", system: "postgres", target: "broken"}
-            exp_annotations:
-              description: "postgres broken: the monitoring role lacks pg_monitor on db1:5432, db2:5432, so broken replication links and blocked commits may go undetected."
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReplicationHidden"
-              first_step: "On the primary, grant pg_monitor to the monitoring role."
-              summary: "PostgreSQL monitoring role lacks permission to see replication status."
   - name: QuorumwatchSlotLost
     interval: 1m
     input_series:
@@ -80,7 +63,7 @@ tests:
       - alertname: QuorumwatchSlotLost
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {member: "db1:5432", severity: "critical", slot: "s", system: "postgres", target: "broken", team: "a"}
+          - exp_labels: {member: "db1:5432", severity: "critical", slot: "s", system: "postgres", target: "broken", team: "a", fault: "postgres broken: slot lost"}
             exp_annotations:
               description: "postgres broken: slot s on db1:5432 has been invalidated."
               first_step: "Find the standby or subscriber that uses slot s."
@@ -102,7 +85,7 @@ tests:
       - alertname: QuorumwatchSlotHoldsLog
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {member: "db1:5432", severity: "warning", slot: "s", system: "postgres", target: "broken", team: "a"}
+          - exp_labels: {member: "db1:5432", severity: "warning", slot: "s", system: "postgres", target: "broken", team: "a", fault: "postgres broken: warnings"}
             exp_annotations:
               description: "postgres broken: slot s on db1:5432 is not advancing."
               first_step: "Check the free disk space."
@@ -126,7 +109,7 @@ tests:
       - alertname: QuorumwatchSemiSyncFallback
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {member: "db1:3306", severity: "warning", system: "mysql", target: "broken"}
+          - exp_labels: {member: "db1:3306", severity: "warning", system: "mysql", target: "broken", fault: "mysql broken: warnings"}
             exp_annotations:
               description: "mysql broken: the primary db1:3306 no longer waits for a replica to acknowledge its commits. If it fails now, its latest commits may be lost."
               host: "node-7"
@@ -150,7 +133,7 @@ tests:
       - alertname: QuorumwatchSinglePointOfFailure
         eval_time: 15m
         exp_alerts:
-          - exp_labels: {severity: "warning", system: "etcd", target: "broken"}
+          - exp_labels: {severity: "warning", system: "etcd", target: "broken", fault: "etcd broken: warnings"}
             exp_annotations:
               description: "etcd broken: the cluster would not survive the loss of a or b. Without a, no quorum; add a voter."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchSinglePointOfFailure"

@@ -68,7 +68,7 @@ tests:
       - alertname: QuorumwatchTargetDown
         eval_time: 10m
         exp_alerts:
-          - exp_labels: {severity: critical, job: quorumwatch, daemon: a, system: redis, target: s}
+          - exp_labels: {severity: critical, job: quorumwatch, daemon: a, system: redis, target: s, fault: "redis s: outage"}
             exp_annotations:
               summary: "All members of the target are unreachable or return errors."
               description: "redis s: No response."
@@ -115,7 +115,7 @@ tests:
       - alertname: QuorumwatchClockSkewed
         eval_time: 9m30s
         exp_alerts:
-          - exp_labels: {daemon: "a", instance: "a", job: "quorumwatch", member: "m", severity: "critical", state: "proved_skewed", system: "postgres", target: "s"}
+          - exp_labels: {daemon: "a", instance: "a", job: "quorumwatch", member: "m", severity: "critical", state: "proved_skewed", system: "postgres", target: "s", fault: "clock fault"}
             exp_annotations:
               description: "postgres s: Text of member_clock_skewed."
               first_step: "Step for member_clock_skewed."
@@ -126,7 +126,7 @@ tests:
       - alertname: QuorumwatchClocksApart
         eval_time: 9m30s
         exp_alerts:
-          - exp_labels: {daemon: "a", instance: "a", job: "quorumwatch", severity: "critical", state: "proved_skewed", system: "postgres", target: "s"}
+          - exp_labels: {daemon: "a", instance: "a", job: "quorumwatch", severity: "critical", state: "proved_skewed", system: "postgres", target: "s", fault: "clock fault"}
             exp_annotations:
               description: "postgres s: Text of clocks_apart."
               first_step: "Step for clocks_apart."
@@ -136,7 +136,7 @@ tests:
       - alertname: QuorumwatchConsumerStopped
         eval_time: 9m30s
         exp_alerts:
-          - exp_labels: {consumer_group: "g", daemon: "a", job: "quorumwatch", severity: "critical", status: "stopped", system: "postgres", target: "s", topic: "t"}
+          - exp_labels: {consumer_group: "g", daemon: "a", job: "quorumwatch", severity: "critical", status: "stopped", system: "postgres", target: "s", topic: "t", fault: "postgres s: consumer stopped"}
             exp_annotations:
               description: "postgres s: Text of consumer_stopped."
               first_step: "Step for consumer_stopped."
@@ -146,7 +146,7 @@ tests:
       - alertname: QuorumwatchConsumerLagLong
         eval_time: 9m30s
         exp_alerts:
-          - exp_labels: {consumer_group: "g", daemon: "a", job: "quorumwatch", severity: "critical", system: "postgres", target: "s", topic: "t"}
+          - exp_labels: {consumer_group: "g", daemon: "a", job: "quorumwatch", severity: "critical", system: "postgres", target: "s", topic: "t", fault: "postgres s: consumer lag long"}
             exp_annotations:
               cause: ""
               description: "postgres s: Text of consumer_lag_long."
@@ -158,7 +158,7 @@ tests:
       - alertname: QuorumwatchRetentionOvertakes
         eval_time: 9m30s
         exp_alerts:
-          - exp_labels: {consumer_group: "g", daemon: "a", job: "quorumwatch", severity: "critical", system: "postgres", target: "s", topic: "t"}
+          - exp_labels: {consumer_group: "g", daemon: "a", job: "quorumwatch", severity: "critical", system: "postgres", target: "s", topic: "t", fault: "postgres s: retention overtakes"}
             exp_annotations:
               description: "postgres s: Text of retention_overtakes."
               first_step: "Step for retention_overtakes."
@@ -168,7 +168,7 @@ tests:
       - alertname: QuorumwatchReplicationLagLong
         eval_time: 9m30s
         exp_alerts:
-          - exp_labels: {daemon: "a", job: "quorumwatch", member: "m", severity: "critical", system: "postgres", target: "s"}
+          - exp_labels: {daemon: "a", job: "quorumwatch", member: "m", severity: "critical", system: "postgres", target: "s", fault: "postgres s: replication lag"}
             exp_annotations:
               description: "postgres s: Text of replication_lag_long."
               first_step: "Step for replication_lag_long."
@@ -179,7 +179,7 @@ tests:
       - alertname: QuorumwatchSlotLost
         eval_time: 9m30s
         exp_alerts:
-          - exp_labels: {daemon: "a", job: "quorumwatch", member: "m", severity: "critical", slot: "s", system: "postgres", target: "s"}
+          - exp_labels: {daemon: "a", job: "quorumwatch", member: "m", severity: "critical", slot: "s", system: "postgres", target: "s", fault: "postgres s: slot lost"}
             exp_annotations:
               description: "postgres s: Text of slot_lost."
               first_step: "Step for slot_lost."
@@ -190,7 +190,7 @@ tests:
       - alertname: QuorumwatchHeavyPacketLoss
         eval_time: 9m30s
         exp_alerts:
-          - exp_labels: {daemon: "a", instance: "a", job: "quorumwatch", member: "m", method: "stamp", severity: "critical", system: "postgres", target: "s"}
+          - exp_labels: {daemon: "a", instance: "a", job: "quorumwatch", member: "m", method: "stamp", severity: "warning", system: "postgres", target: "s", fault: "postgres s: warnings"}
             exp_annotations:
               description: "postgres s: Text of heavy_packet_loss."
               effects: ""
@@ -249,13 +249,13 @@ tests:
       - alertname: QuorumwatchDaemonNotScraped
         eval_time: 70m
         exp_alerts:
-          - exp_labels: {severity: critical, job: quorumwatch, env: x}
+          - exp_labels: {severity: critical, job: quorumwatch, env: x, fault: "quorumwatch: daemon not scraped"}
             exp_annotations:
               summary: "Prometheus cannot scrape any daemon that probes clusters."
               description: "For 5 minutes, Prometheus has not scraped any daemon of the job quorumwatch that probes this site's clusters. The state of the clusters is unknown to Prometheus. The runbook link needs a running daemon. The package has a copy in /usr/share/doc/quorumwatch/dashboards/runbooks."
               first_step: "Check whether the daemons are running, with `systemctl status quorumwatch` or `kubectl get pods`. If they are down, read their logs and start them, because no outage pages until then. If they are running, read the scrape error on the Targets page of Prometheus."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDaemonNotScraped"
-          - exp_labels: {severity: warning, job: quorumwatch, env: x, instance: a}
+          - exp_labels: {severity: warning, job: quorumwatch, env: x, instance: a, fault: "quorumwatch: daemon not scraped (warning)"}
             exp_annotations:
               summary: "Prometheus cannot scrape a daemon."
               description: "Scrapes of the daemon at a have failed for 5 minutes."
@@ -358,7 +358,7 @@ tests:
       - alertname: QuorumwatchNoLeader
         eval_time: 30s
         exp_alerts:
-          - exp_labels: {severity: critical, job: quorumwatch, instance: a, daemon: a, system: redis, target: s}
+          - exp_labels: {severity: critical, job: quorumwatch, instance: a, daemon: a, system: redis, target: s, fault: "redis s: outage"}
             exp_annotations:
               summary: "Cluster has no leader."
               description: "redis s: No response. This was observed from a."
@@ -370,7 +370,7 @@ tests:
       - alertname: QuorumwatchNoLeader
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {severity: critical, job: quorumwatch, instance: a, daemon: a, system: redis, target: s}
+          - exp_labels: {severity: critical, job: quorumwatch, instance: a, daemon: a, system: redis, target: s, fault: "redis s: outage"}
             exp_annotations:
               summary: "Cluster has no leader."
               description: "redis s: No response. Another daemon reports that m1 is the leader, so do not promote another member. This was observed from a."

@@ -11,9 +11,6 @@ tests:
       - {series: 'quorumwatch_service_outage_seconds{instance="a",system="etcd",target="quorum_failures_tolerated",operation="write"}', values: "60x20"}
       - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="etcd",target="quorum_failures_tolerated",operation="write"}', values: "8x20"}
       - {series: 'quorumwatch_quorum_failures_tolerated{instance="a",system="etcd",target="quorum_failures_tolerated"}', values: "-1x20"}
-      - {series: 'quorumwatch_service_outage_seconds{instance="a",system="etcd",target="mysql_primary_components",operation="write"}', values: "60x20"}
-      - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="etcd",target="mysql_primary_components",operation="write"}', values: "8x20"}
-      - {series: 'quorumwatch_mysql_primary_components{instance="a",system="etcd",target="mysql_primary_components"}', values: "0x20"}
       - {series: 'quorumwatch_service_outage_seconds{instance="a",system="etcd",target="slots_unserved",operation="write"}', values: "60x20"}
       - {series: 'quorumwatch_service_outage_limit_seconds{instance="a",system="etcd",target="slots_unserved",operation="write"}', values: "8x20"}
       - {series: 'quorumwatch_slots_unserved{instance="a",system="etcd",target="slots_unserved"}', values: "9x20"}
@@ -62,7 +59,7 @@ tests:
       - alertname: QuorumwatchServiceSlow
         eval_time: 5m30s
         exp_alerts:
-          - exp_labels: {severity: warning, system: etcd, target: slow}
+          - exp_labels: {severity: warning, system: etcd, target: slow, fault: "etcd slow: warnings"}
             exp_annotations:
               cause: ""
               description: "etcd slow: the cluster is slow. For 4 minutes, at least a third of quorumwatch's test requests have taken longer than 400ms. A write through n1 takes 500ms. The leader is n1. A read through n2 takes 800ms."
@@ -85,7 +82,7 @@ tests:
       - alertname: QuorumwatchMemberRestarting
         eval_time: 36m
         exp_alerts:
-          - exp_labels: {severity: warning, system: etcd, target: loop, member: n1}
+          - exp_labels: {severity: warning, system: etcd, target: loop, member: n1, fault: "etcd loop: warnings"}
             exp_annotations:
               description: "etcd loop: n1 restarted 3 times within 20 minutes. The latest restart was within the last 2 minutes."
               host: ""
@@ -118,7 +115,7 @@ tests:
       - expr: changes(ALERTS_FOR_STATE{alertname="QuorumwatchMemberRestarting", target="backoff"}[20m])
         eval_time: 20m
         exp_samples:
-          - {labels: '{alertname="QuorumwatchMemberRestarting",severity="warning",system="etcd",target="backoff",member="n1"}', value: 0}
+          - {labels: '{alertname="QuorumwatchMemberRestarting",fault="etcd backoff: warnings",severity="warning",system="etcd",target="backoff",member="n1"}', value: 0}
   - name: Two restarts soon after the daemon starts are no warning
     interval: 15s
     input_series:
@@ -146,14 +143,14 @@ tests:
       - alertname: QuorumwatchHeadroomLow
         eval_time: 6m
         exp_alerts:
-          - exp_labels: {severity: warning, system: postgres, target: low, member: a, resource: transaction_ids}
+          - exp_labels: {severity: warning, system: postgres, target: low, member: a, resource: transaction_ids, fault: "postgres low: warnings"}
             exp_annotations:
               description: "postgres low: a has only 8% of its transaction IDs left. Requests fail when the limit is reached."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchHeadroomLow"
               first_step: "Find the old transaction or replication slot that holds back VACUUM, and then vacuum the oldest tables."
               summary: "A member is close to a hard limit."
-          - exp_labels: {severity: warning, system: host, target: local, member: db-1, resource: disk, name: /data}
+          - exp_labels: {severity: warning, system: host, target: local, member: db-1, resource: disk, name: /data, fault: "host local: warnings"}
             exp_annotations:
               description: "host local: db-1 has only 5% of its disk space in \"/data\" left. Requests fail when the limit is reached."
               host: ""

@@ -61,18 +61,9 @@ tests:
       - {series: 'quorumwatch_problem{code="monitoring_incomplete",system="consul",target="monitoring_incomplete",part="lock_canary",reason="permission",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="monitoring_incomplete",system="consul",target="monitoring_incomplete",part="lock_canary",reason="permission",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem_info{code="monitoring_incomplete",system="consul",target="monitoring_incomplete",part="lock_canary",reason="permission",instance="n:10979",text="the text of monitoring_incomplete.",first_step="The step for monitoring_incomplete."}', values: "90x3"}
-      - {series: 'quorumwatch_problem{code="metadata_split",target="metadata_split",system="rabbitmq",instance="n:10979"}', values: "1 1 2 2 stale"}
-      - {series: 'quorumwatch_problem{code="metadata_split",target="metadata_split",system="rabbitmq",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
-      - {series: 'quorumwatch_problem_info{code="metadata_split",target="metadata_split",system="rabbitmq",instance="n:10979",text="the text of metadata_split.",first_step="The step for metadata_split."}', values: "90x3"}
       - {series: 'quorumwatch_problem{code="member_not_serving",target="member_not_serving",system="mysql",member="n1",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="member_not_serving",target="member_not_serving",system="mysql",member="n1",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem_info{code="member_not_serving",target="member_not_serving",system="mysql",member="n1",instance="n:10979",text="the text of member_not_serving.",first_step="The step for member_not_serving."}', values: "90x3"}
-      - {series: 'quorumwatch_problem{code="no_majority",target="no_majority",system="mysql",instance="n:10979"}', values: "1 1 2 2 stale"}
-      - {series: 'quorumwatch_problem{code="no_majority",target="no_majority",system="mysql",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
-      - {series: 'quorumwatch_problem_info{code="no_majority",target="no_majority",system="mysql",instance="n:10979",text="the text of no_majority.",first_step="The step for no_majority."}', values: "90x3"}
-      - {series: 'quorumwatch_problem{code="group_split",target="group_split",system="mysql",instance="n:10979"}', values: "1 1 2 2 stale"}
-      - {series: 'quorumwatch_problem{code="group_split",target="group_split",system="mysql",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
-      - {series: 'quorumwatch_problem_info{code="group_split",target="group_split",system="mysql",instance="n:10979",text="the text of group_split.",first_step="The step for group_split."}', values: "90x3"}
       - {series: 'quorumwatch_problem{code="ranges_unavailable",target="ranges_unavailable",system="cockroachdb",instance="n:10979"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem{code="ranges_unavailable",target="ranges_unavailable",system="cockroachdb",instance="o:10979",node="o",pod="p"}', values: "1 1 2 2 stale"}
       - {series: 'quorumwatch_problem_info{code="ranges_unavailable",target="ranges_unavailable",system="cockroachdb",instance="n:10979",text="the text of ranges_unavailable.",first_step="The step for ranges_unavailable."}', values: "90x3"}
@@ -165,7 +156,7 @@ tests:
       - alertname: QuorumwatchHostClockSkewed
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, cause: clock_skewed, host: "h"}
+          - exp_labels: {severity: critical, cause: clock_skewed, host: "h", fault: "clock fault"}
             exp_annotations:
               description: "The text of clock_skewed."
               first_step: "The step for clock_skewed."
@@ -175,7 +166,7 @@ tests:
       - alertname: QuorumwatchPartitionsLeaderless
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, system: kafka, target: partitions_leaderless}
+          - exp_labels: {severity: critical, system: kafka, target: partitions_leaderless, fault: "kafka partitions_leaderless: partial outage"}
             exp_annotations:
               cause: ""
               description: "kafka partitions_leaderless: the text of partitions_leaderless."
@@ -187,7 +178,7 @@ tests:
       - alertname: QuorumwatchPartitionsUnderMinIsr
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, system: kafka, target: under_min_isr}
+          - exp_labels: {severity: critical, system: kafka, target: under_min_isr, fault: "kafka under_min_isr: partial outage"}
             exp_annotations:
               description: "kafka under_min_isr: the text of under_min_isr."
               first_step: "The step for under_min_isr."
@@ -198,7 +189,7 @@ tests:
       - alertname: QuorumwatchMonitorIsolated
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, cause: monitor_isolated, instance: "n:10979"}
+          - exp_labels: {severity: critical, cause: monitor_isolated, instance: "n:10979", fault: "quorumwatch: network fault"}
             exp_annotations:
               description: "The text of monitor_isolated."
               first_step: "The step for monitor_isolated."
@@ -208,7 +199,7 @@ tests:
       - alertname: QuorumwatchHostUnreachable
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: warning, cause: host_unreachable, host: "f", team: "x"}
+          - exp_labels: {severity: warning, cause: host_unreachable, host: "f", team: "x", fault: "host f: unreachable"}
             exp_annotations:
               description: "The text of host_unreachable."
               first_step: "The step for host_unreachable."
@@ -218,7 +209,7 @@ tests:
       - alertname: QuorumwatchHostPartitioned
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, cause: host_partitioned, host: "h"}
+          - exp_labels: {severity: warning, cause: host_partitioned, host: "h", fault: "host h: network fault (warning)"}
             exp_annotations:
               description: "The text of host_partitioned."
               first_step: "The step for host_partitioned."
@@ -228,14 +219,14 @@ tests:
       - alertname: QuorumwatchLinkFault
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, cause: link_fault, host: "g", peer: "h"}
+          - exp_labels: {severity: warning, cause: link_fault, host: "g", peer: "h", fault: "host g: network fault (warning)"}
             exp_annotations:
               description: "The text of link_failing."
               first_step: "The step for link_failing."
               resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLinkFault"
-              summary: "A network path loses more than 20% of its packets."
-          - exp_labels: {severity: warning, cause: link_fault, host: "f", peer: "h"}
+              summary: "A network path is cut, unstable or degraded."
+          - exp_labels: {severity: warning, cause: link_fault, host: "f", peer: "h", fault: "host f: network fault (warning)"}
             exp_annotations:
               description: "The text of link_degraded."
               first_step: "The step for link_degraded."
@@ -245,14 +236,14 @@ tests:
       - alertname: QuorumwatchDiskFault
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, cause: disk_fault, host: "h"}
+          - exp_labels: {severity: critical, cause: disk_fault, host: "h", fault: "host h: disk fault"}
             exp_annotations:
               description: "The text of leader_disk_fault."
               first_step: "The step for leader_disk_fault."
               resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchDiskFault"
               summary: "A disk is faulty on a host that runs a leader."
-          - exp_labels: {severity: warning, cause: disk_fault, host: "f"}
+          - exp_labels: {severity: warning, cause: disk_fault, host: "f", fault: "host f: disk fault (warning)"}
             exp_annotations:
               description: "The text of disk_fault."
               first_step: "The step for disk_fault."
@@ -262,14 +253,14 @@ tests:
       - alertname: QuorumwatchProbingBlocked
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, cause: resolver_failing}
+          - exp_labels: {severity: critical, cause: resolver_failing, fault: "quorumwatch: probing blocked"}
             exp_annotations:
               description: "The text of probing_blocked."
               first_step: "The step for probing_blocked."
               resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchProbingBlocked"
               summary: "quorumwatch cannot probe its targets."
-          - exp_labels: {severity: warning, cause: login_rejected}
+          - exp_labels: {severity: warning, cause: login_rejected, fault: "quorumwatch: probing blocked (warning)"}
             exp_annotations:
               description: "The text of probing_at_risk."
               first_step: "The step for probing_at_risk."
@@ -279,7 +270,7 @@ tests:
       - alertname: QuorumwatchTargetDown
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, system: etcd, target: target_down}
+          - exp_labels: {severity: critical, system: etcd, target: target_down, fault: "etcd target_down: outage"}
             exp_annotations:
               cause: ""
               description: "etcd target_down: the text of target_down."
@@ -291,7 +282,7 @@ tests:
       - alertname: QuorumwatchMemberUnanswered
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: warning, system: etcd, target: member_unanswered, member: "10.0.0.2:2379", host: "10.0.0.2"}
+          - exp_labels: {severity: warning, system: etcd, target: member_unanswered, member: "10.0.0.2:2379", host: "10.0.0.2", fault: "etcd member_unanswered: warnings"}
             exp_annotations:
               cause: ""
               description: "etcd member_unanswered: the text of member_unanswered."
@@ -303,58 +294,27 @@ tests:
       - alertname: QuorumwatchMonitoringIncomplete
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: warning, system: consul, target: monitoring_incomplete, part: lock_canary, reason: permission}
+          - exp_labels: {severity: warning, system: consul, target: monitoring_incomplete, part: lock_canary, reason: permission, fault: "consul monitoring_incomplete: warnings"}
             exp_annotations:
               description: "consul monitoring_incomplete: the text of monitoring_incomplete."
               first_step: "The step for monitoring_incomplete."
               resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMonitoringIncomplete"
               summary: "Monitoring of the target is incomplete."
-      - alertname: QuorumwatchMetadataSplit
-        eval_time: 90s
-        exp_alerts:
-          - exp_labels: {severity: critical, target: metadata_split, system: rabbitmq}
-            exp_annotations:
-              description: "rabbitmq metadata_split: the text of metadata_split."
-              first_step: "The step for metadata_split."
-              resolution: ""
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMetadataSplit"
-              summary: "RabbitMQ cluster is partitioned (split brain)."
       - alertname: QuorumwatchMemberNotServing
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: warning, target: member_not_serving, system: mysql, member: "n1"}
+          - exp_labels: {severity: warning, target: member_not_serving, system: mysql, member: "n1", fault: "mysql member_not_serving: warnings"}
             exp_annotations:
               description: "mysql member_not_serving: the text of member_not_serving."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchMemberNotServing"
               first_step: "The step for member_not_serving."
               summary: "A member is reachable but not serving clients."
               resolution: ""
-      - alertname: QuorumwatchNoMajority
-        eval_time: 90s
-        exp_alerts:
-          - exp_labels: {severity: critical, target: no_majority, system: mysql}
-            exp_annotations:
-              description: "mysql no_majority: the text of no_majority."
-              first_step: "The step for no_majority."
-              members: ""
-              resolution: ""
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchNoMajority"
-              summary: "MySQL cluster has lost quorum (no primary component)."
-      - alertname: QuorumwatchGroupSplit
-        eval_time: 90s
-        exp_alerts:
-          - exp_labels: {severity: critical, target: group_split, system: mysql}
-            exp_annotations:
-              description: "mysql group_split: the text of group_split."
-              first_step: "The step for group_split."
-              resolution: ""
-              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchGroupSplit"
-              summary: "MySQL cluster has several primary components (split brain)."
       - alertname: QuorumwatchRangesUnavailable
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, target: ranges_unavailable, system: cockroachdb}
+          - exp_labels: {severity: critical, target: ranges_unavailable, system: cockroachdb, fault: "cockroachdb ranges_unavailable: partial outage"}
             exp_annotations:
               description: "cockroachdb ranges_unavailable: the text of ranges_unavailable."
               first_step: "The step for ranges_unavailable."
@@ -365,7 +325,7 @@ tests:
       - alertname: QuorumwatchCloneStopped
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, target: clone_stopped, system: pacemaker, scope: haproxy}
+          - exp_labels: {severity: critical, target: clone_stopped, system: pacemaker, scope: haproxy, fault: "pacemaker clone_stopped: clone stopped"}
             exp_annotations:
               description: "pacemaker clone_stopped: the text of clone_stopped."
               first_step: "The step for clone_stopped."
@@ -376,7 +336,7 @@ tests:
       - alertname: QuorumwatchPartitionWithoutQuorum
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: warning, target: member_without_quorum, system: pacemaker, member: "n1"}
+          - exp_labels: {severity: warning, target: member_without_quorum, system: pacemaker, member: "n1", fault: "pacemaker member_without_quorum: warnings"}
             exp_annotations:
               description: "pacemaker member_without_quorum: the text of member_without_quorum."
               first_step: "The step for member_without_quorum."
@@ -386,7 +346,7 @@ tests:
       - alertname: QuorumwatchBackendDown
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, target: backend_down, system: haproxy, member: "n1", backend: web}
+          - exp_labels: {severity: critical, target: backend_down, system: haproxy, member: "n1", backend: web, fault: "haproxy backend_down: backend down"}
             exp_annotations:
               description: "haproxy backend_down: the text of backend_down."
               first_step: "The step for backend_down."
@@ -397,7 +357,7 @@ tests:
       - alertname: QuorumwatchDnsNameMissing
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, system: dns, target: name_missing, name: db}
+          - exp_labels: {severity: critical, system: dns, target: name_missing, name: db, fault: "dns name_missing: dns name missing"}
             exp_annotations:
               description: "dns name_missing: the text of name_missing."
               first_step: "The step for name_missing."
@@ -408,7 +368,7 @@ tests:
       - alertname: QuorumwatchSplitBrain
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: split_brain, kind: unfenced, instance: "n:10979"}
+          - exp_labels: {severity: critical, system: redis, target: split_brain, kind: unfenced, instance: "n:10979", fault: "redis split_brain: split brain"}
             exp_annotations:
               cause: ""
               description: "redis split_brain: the text of split_brain."
@@ -420,7 +380,7 @@ tests:
       - alertname: QuorumwatchIsolatedLeader
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: isolated_leader, member: "a:1", instance: "n:10979"}
+          - exp_labels: {severity: critical, system: redis, target: isolated_leader, member: "a:1", instance: "n:10979", fault: "redis isolated_leader: split brain"}
             exp_annotations:
               cause: ""
               description: "redis isolated_leader: the text of isolated_leader. This was observed from n."
@@ -432,7 +392,7 @@ tests:
       - alertname: QuorumwatchClusterIdentitySplit
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: identity_split, kind: identity, instance: "n:10979"}
+          - exp_labels: {severity: critical, system: redis, target: identity_split, kind: identity, instance: "n:10979", fault: "redis identity_split: lost or inconsistent data"}
             exp_annotations:
               description: "redis identity_split: the text of identity_split."
               first_step: "The step for identity_split."
@@ -442,7 +402,7 @@ tests:
       - alertname: QuorumwatchQuorumLost
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: quorum_lost, instance: "n:10979"}
+          - exp_labels: {severity: critical, system: redis, target: quorum_lost, instance: "n:10979", fault: "redis quorum_lost: no failover"}
             exp_annotations:
               cause: ""
               description: "redis quorum_lost: the text of quorum_lost. This was observed from n."
@@ -454,7 +414,7 @@ tests:
       - alertname: QuorumwatchNoLeader
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, system: etcd, target: no_leader, instance: "n:10979"}
+          - exp_labels: {severity: critical, system: etcd, target: no_leader, instance: "n:10979", fault: "etcd no_leader: outage"}
             exp_annotations:
               cause: "Host h is down. "
               description: "etcd no_leader: the text of no_leader. Another daemon reports that m:1 is the leader, so do not promote another member. This was observed from n."
@@ -466,7 +426,7 @@ tests:
       - alertname: QuorumwatchQuorumAtRisk
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: warning, system: etcd, target: quorum_at_risk, instance: "n:10979"}
+          - exp_labels: {severity: warning, system: etcd, target: quorum_at_risk, instance: "n:10979", fault: "etcd quorum_at_risk: warnings"}
             exp_annotations:
               description: "etcd quorum_at_risk: the text of quorum_at_risk."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchQuorumAtRisk"
@@ -477,7 +437,7 @@ tests:
       - alertname: QuorumwatchNoFailOver
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: sentinels_unreachable, instance: "n:10979"}
+          - exp_labels: {severity: critical, system: redis, target: sentinels_unreachable, instance: "n:10979", fault: "redis sentinels_unreachable: no failover"}
             exp_annotations:
               description: "redis sentinels_unreachable: the text of sentinels_unreachable."
               first_step: "The step for sentinels_unreachable."
@@ -488,7 +448,7 @@ tests:
       - alertname: QuorumwatchAlarmActive
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, alarm: flood_stage, system: elasticsearch, target: alarm_active, instance: "n:10979"}
+          - exp_labels: {severity: critical, alarm: flood_stage, system: elasticsearch, target: alarm_active, instance: "n:10979", fault: "elasticsearch alarm_active: outage"}
             exp_annotations:
               description: "elasticsearch alarm_active: the text of alarm_active."
               first_step: "The step for alarm_active."
@@ -499,7 +459,7 @@ tests:
       - alertname: QuorumwatchSlotsUnserved
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, target: slots_unserved, system: redis, instance: "n:10979"}
+          - exp_labels: {severity: critical, target: slots_unserved, system: redis, instance: "n:10979", fault: "redis slots_unserved: partial outage"}
             exp_annotations:
               description: "redis slots_unserved: the text of slots_unserved."
               first_step: "The step for slots_unserved."
@@ -510,7 +470,7 @@ tests:
       - alertname: QuorumwatchLocksUnavailable
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, target: locks_unavailable, system: kubernetes, instance: "n:10979"}
+          - exp_labels: {severity: critical, target: locks_unavailable, system: kubernetes, instance: "n:10979", fault: "kubernetes locks_unavailable: outage"}
             exp_annotations:
               cause: ""
               description: "kubernetes locks_unavailable: the text of locks_unavailable."
@@ -522,7 +482,7 @@ tests:
       - alertname: QuorumwatchQueueUnavailable
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, target: queue_unavailable, system: nats, topic: jobs, consumer_group: workers, status: leaderless}
+          - exp_labels: {severity: critical, target: queue_unavailable, system: nats, topic: jobs, consumer_group: workers, status: leaderless, fault: "nats queue_unavailable: queue unavailable"}
             exp_annotations:
               description: "nats queue_unavailable: the text of queue_unavailable."
               first_step: "The step for queue_unavailable."
@@ -533,7 +493,7 @@ tests:
       - alertname: QuorumwatchReplicationLinkDown
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: warning, system: etcd, target: link_down, member: "h:1"}
+          - exp_labels: {severity: warning, system: etcd, target: link_down, member: "h:1", fault: "etcd link_down: warnings"}
             exp_annotations:
               cause: ""
               description: "etcd link_down: the text of link_down."
@@ -545,7 +505,7 @@ tests:
       - alertname: QuorumwatchDivergedWrites
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, system: redis, target: diverged_writes}
+          - exp_labels: {severity: critical, system: redis, target: diverged_writes, fault: "redis diverged_writes: split brain"}
             exp_annotations:
               cause: ""
               description: "redis diverged_writes: the text of diverged_writes."
@@ -556,7 +516,7 @@ tests:
       - alertname: QuorumwatchCommitsHang
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, member: "db1:5432", system: postgres, target: commits_hang}
+          - exp_labels: {severity: critical, member: "db1:5432", system: postgres, target: commits_hang, fault: "postgres commits_hang: outage"}
             exp_annotations:
               cause: ""
               description: "postgres commits_hang: the text of commits_hang."
@@ -568,7 +528,7 @@ tests:
       - alertname: QuorumwatchWritesFailing
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, system: etcd, target: writes_failing, operation: write}
+          - exp_labels: {severity: critical, system: etcd, target: writes_failing, operation: write, fault: "etcd writes_failing: outage"}
             exp_annotations:
               cause: "Host h is down. "
               description: "etcd writes_failing: the text of writes_failing."
@@ -577,7 +537,7 @@ tests:
               resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing"
               summary: "Writes to the cluster fail."
-          - exp_labels: {severity: warning, system: etcd, target: member_writes_failing, member: "n1", operation: write}
+          - exp_labels: {severity: warning, system: etcd, target: member_writes_failing, member: "n1", operation: write, fault: "etcd member_writes_failing: warnings"}
             exp_annotations:
               description: "etcd member_writes_failing: the text of member_writes_failing."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing"
@@ -587,7 +547,7 @@ tests:
       - alertname: QuorumwatchReadsFailing
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, system: etcd, target: reads_failing, operation: read}
+          - exp_labels: {severity: critical, system: etcd, target: reads_failing, operation: read, fault: "etcd reads_failing: outage"}
             exp_annotations:
               cause: "Host h is down. "
               description: "etcd reads_failing: the text of reads_failing."
@@ -596,7 +556,7 @@ tests:
               resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing"
               summary: "The cluster responds, but reads fail."
-          - exp_labels: {severity: warning, system: etcd, target: member_reads_failing, member: "n1", operation: read}
+          - exp_labels: {severity: warning, system: etcd, target: member_reads_failing, member: "n1", operation: read, fault: "etcd member_reads_failing: warnings"}
             exp_annotations:
               description: "etcd member_reads_failing: the text of member_reads_failing."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing"
@@ -606,7 +566,7 @@ tests:
       - alertname: QuorumwatchClusterReset
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, system: etcd, target: cluster_reset, reason: identity}
+          - exp_labels: {severity: critical, system: etcd, target: cluster_reset, reason: identity, fault: "etcd cluster_reset: lost or inconsistent data"}
             exp_annotations:
               description: "etcd cluster_reset: the text of cluster_reset."
               first_step: "The step for cluster_reset."
@@ -616,7 +576,7 @@ tests:
       - alertname: QuorumwatchMemberDiverged
         eval_time: 90s
         exp_alerts:
-          - exp_labels: {severity: critical, system: etcd, target: member_diverged, member: "n1"}
+          - exp_labels: {severity: critical, system: etcd, target: member_diverged, member: "n1", fault: "etcd member_diverged: lost or inconsistent data"}
             exp_annotations:
               description: "etcd member_diverged: the text of member_diverged."
               first_step: "The step for member_diverged."

@@ -6,9 +6,6 @@ export const SITE = 'cluster=~"$cluster",job=~"$job"';
 /** What every series about a target is narrowed down by. */
 export const CHOSEN = `${SITE},system=~"$system",target=~"$target"`;
 
-/** Selects the margins that use the time between members. Those with another method use the daemon's response time. */
-export const BETWEEN_MEMBERS = 'method=~"peer_probe|coordinates|heartbeat|route_ping|mesh"';
-
 /** The family's series of the chosen targets; `more`: further matchers. */
 export function of(family: string, more = ""): string {
   return `${family}{${CHOSEN}${more && ","}${more}}`;

@@ -19,7 +19,7 @@ export const databases = (rule: Find): Board => ({
             is: "Running nodes that this member reports as down.",
             absent: "no target's members report this.",
             alerts: [rule("ViewsDiffer")],
-            runbooks: [rule("MetadataSplit")],
+            runbooks: [rule("SplitBrain")],
           },
           [worst(of("quorumwatch_members_unseen"), "member"), "{{target}} {{member}}"],
         ),
@@ -55,15 +55,6 @@ export const databases = (rule: Find): Board => ({
             alerts: [rule("ErrantTransactions")],
           },
           [worst(of("quorumwatch_split_brain_diverged_transactions"), "member"), "{{target}} {{member}}"],
-        ),
-        lines(
-          {
-            title: "Primary components", unit: "short",
-            is: "Partitions of the cluster that claim a majority. A healthy cluster has exactly 1.",
-            absent: "there is no such target, or it uses a different replication mode.",
-            runbooks: [rule("NoMajority"), rule("GroupSplit")],
-          },
-          [worst(of("quorumwatch_mysql_primary_components")), "{{target}}"],
         ),
         lines(
           {

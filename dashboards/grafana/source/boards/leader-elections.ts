@@ -1,7 +1,7 @@
 import { type Board, choice } from "../board";
 import { judged } from "../judged";
 import { type Word, bars, lines, stat, states, table } from "../panels";
-import { BETWEEN_MEMBERS, happened, happenedInAll, least, of, worst } from "../query";
+import { happened, happenedInAll, least, of, worst } from "../query";
 import type { Find } from "../rules";
 
 const CLAIMS: Word[] = [[0, "no", "text"], [1, "leader", "green"]];
@@ -135,7 +135,7 @@ export const leaderElections = (rule: Find): Board => ({
             absent: "the timeout or the round-trip time between members is unknown.",
             alerts: [rule("ElectionMarginLow")], more: "round-trip",
           },
-          [least(of("quorumwatch_election_timeout_margin_ratio", `member=~"$member",${BETWEEN_MEMBERS}`), "member"), "{{target}} {{member}}"],
+          [least(of("quorumwatch_election_timeout_margin_ratio", 'member=~"$member"'), "member"), "{{target}} {{member}}"],
         ),
       ],
     },

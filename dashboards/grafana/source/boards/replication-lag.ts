@@ -117,7 +117,7 @@ export const replicationLag = (rule: Find): Board => ({
             title: "Synchronous commits", unit: "short", decimals: 0,
             is: "Streaming standbys that count as synchronous, and commits on the primary that are blocked waiting for them. For MongoDB, 1 while majority writes are blocked.",
             absent: "no synchronous standby is configured.",
-            alerts: [rule("CommitsHang")], runbooks: [rule("ReplicationHidden"), rule("SemiSyncFallback")],
+            alerts: [rule("CommitsHang")], runbooks: [rule("MonitoringIncomplete"), rule("SemiSyncFallback")],
           },
           [least(of("quorumwatch_postgres_synchronous_standbys", HERE), "member"), `${SERVER} standbys`],
           [worst(of("quorumwatch_postgres_commits_hanging", HERE), "member"), `${SERVER} blocked commits`],

@@ -1,7 +1,7 @@
 import { type Board, choice } from "../board";
 import { judged } from "../judged";
 import { type Word, bars, heatmap, lines, matrix, states } from "../panels";
-import { BETWEEN_MEMBERS, CHOSEN, happened, least, of, worst } from "../query";
+import { CHOSEN, happened, least, of, worst } from "../query";
 import type { Find } from "../rules";
 
 const HERE = 'member=~"$member",method=~"$method"';
@@ -175,7 +175,7 @@ export const roundTrip = (rule: Find): Board => ({
             absent: "the timeout or the round-trip time between members is unknown.",
             alerts: [rule("ElectionMarginLow")],
           },
-          [least(of("quorumwatch_election_timeout_margin_ratio", `${MEMBER},${BETWEEN_MEMBERS}`), "member", "method"), "{{target}} {{member}} {{method}}"],
+          [least(of("quorumwatch_election_timeout_margin_ratio", MEMBER), "member", "method"), "{{target}} {{member}} {{method}}"],
         ),
         lines(
           {
@@ -184,7 +184,7 @@ export const roundTrip = (rule: Find): Board => ({
             absent: "the interval or the round-trip time between members is unknown.",
             alerts: [rule("HeartbeatMarginLow")],
           },
-          [least(of("quorumwatch_heartbeat_margin_ratio", `${MEMBER},${BETWEEN_MEMBERS}`), "member", "method"), "{{target}} {{member}} {{method}}"],
+          [least(of("quorumwatch_heartbeat_margin_ratio", MEMBER), "member", "method"), "{{target}} {{member}} {{method}}"],
         ),
         lines(
           {
