@@ -14,6 +14,7 @@
 #include "daemon/web/pages/html.hpp"
 #include "daemon/web/pages/words.hpp"
 #include "daemon/web/runbooks/runbook_html.hpp"
+#include "daemon/web/runbooks/runbook_split.hpp"
 #include "daemon/web/server/form.hpp"
 #include "probes/probe.hpp"
 
@@ -369,6 +370,7 @@ std::string runbook_now(std::string_view whole, const RunbookRequest& request) {
   write_runbook_setup(now, has_subject ? std::string_view(page) : "", setup);
   page.insert(std::min(page.find(R"(<h2 id="first-commands">)"), page.size()), now.str());
   if (choice.alert != nullptr) replace_first_step(page, choice.alert->first_step);
+  if (request.snapshot) defer_to_split_brain(page, choice.target, *request.snapshot);
   return page;
 }
 

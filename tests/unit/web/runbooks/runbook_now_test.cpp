@@ -63,13 +63,22 @@ class RunbookNowTest : public testing::Test {
     ++alerts_.firing;
   }
 
+  void report(const std::string& target, std::string_view code) {
+    static constexpr MetricFamily kProblem{"quorumwatch_problem", MetricType::gauge, "", "code"};
+    Samples samples(id_.system, target);
+    samples.add(kProblem, 2, std::vector<Samples::Label>{{.name = "code", .value = code}});
+    auto round = std::make_shared<Round>();
+    round->samples = samples.take();
+    problems_.push_back(round);
+  }
+
   RunbookRequest request(std::string_view query) const {
     auto out = runbook_request(config_, query);
     out.url = "https://mon-1:10979";
     out.alerts = alerts_;
     if (round_)
       out.snapshot = std::make_shared<const store::Snapshot>(
-          store::Snapshot{.generation = 1, .rounds = {round_}, .derived = {}});
+          store::Snapshot{.generation = 1, .rounds = {round_}, .derived = problems_});
     return out;
   }
 
@@ -99,6 +108,7 @@ class RunbookNowTest : public testing::Test {
   std::vector<config::WrittenTarget> targets_;
   TargetId id_;
   RoundPtr round_;
+  std::vector<RoundPtr> problems_;
   std::shared_ptr<const std::vector<Pod>> pods_;
   status::AlertViews alerts_{.shown = {}, .any_rules = true};
 };
@@ -114,7 +124,7 @@ TEST_F(RunbookNowTest, SetsOnlyWhatThePageUses) {
 
 TEST_F(RunbookNowTest, UnsetsWhatAnEarlierAlertMayHaveSet) {
   configure("{system: postgres, name: p, username: u, members: [a, b]}");
-  const auto unsets = HasSubstr("unset PG_DISCARD\nunset PG_OLD\n");
+  const auto unsets = HasSubstr("unset PG_DISCARD\n");
   EXPECT_THAT(setup("psql $PG_DISCARD").connection, unsets);
   observe({{&kRunbookOrder, "a:5432", 0}, {&kRunbookOrder, "b:5432", 0}});
   EXPECT_THAT(setup("psql $PG_DISCARD").connection, unsets) << "the order is unknown";
@@ -126,22 +136,20 @@ TEST_F(RunbookNowTest, UnsetsWhatAnEarlierAlertMayHaveSet) {
   EXPECT_EQ(shell(setup("psql $PG_DISCARD $PG_KEEP"), "echo $PG_DISCARD $PG_KEEP"), "b a\n");
 }
 
-TEST_F(RunbookNowTest, NamesTheSidesAndSetsTheReleasedAliases) {
+TEST_F(RunbookNowTest, NamesTheSides) {
   const auto sides = [this](const std::string& system, std::string_view prefix) {
     configure("{system: " + system + ", name: p, username: u, members: ['a:1', 'b:1']}");
     const auto page =
         fmt::format("psql $REDIS_CLI $MYSQL ${0}_SIDE_A ${0}_SIDE_B ${0}_KEEP ${0}_DISCARD", prefix);
-    return shell(
-        setup(page),
-        fmt::format("echo ${0}_SIDE_A ${0}_SIDE_B keep ${0}_KEEP ${0}_NEW discard ${0}_DISCARD ${0}_OLD",
-                    prefix));
+    return shell(setup(page),
+                 fmt::format("echo ${0}_SIDE_A ${0}_SIDE_B keep ${0}_KEEP discard ${0}_DISCARD", prefix));
   };
   observe({{&kRunbookSide, "b:1", 1, "undecided"}, {&kRunbookSide, "a:1", 1, "undecided"}});
   EXPECT_EQ(sides("postgres", "PG"), "a b keep discard\n");
   observe({{&kRunbookSide, "b:1", 1, "keep"}, {&kRunbookSide, "a:1", 1, "stop"}});
-  EXPECT_EQ(sides("postgres", "PG"), "a b keep b b discard a a\n");
-  EXPECT_EQ(sides("redis", "REDIS"), "a:1 b:1 keep b:1 b:1 discard a:1 a:1\n");
-  EXPECT_EQ(sides("mysql", "MYSQL"), "a:1 b:1 keep b:1 b:1 discard a:1 a:1\n");
+  EXPECT_EQ(sides("postgres", "PG"), "a b keep b discard a\n");
+  EXPECT_EQ(sides("redis", "REDIS"), "a:1 b:1 keep b:1 discard a:1\n");
+  EXPECT_EQ(sides("mysql", "MYSQL"), "a:1 b:1 keep b:1 discard a:1\n");
 }
 
 TEST_F(RunbookNowTest, TheLoginReadsSecretsAndDoesNotShowThem) {
@@ -241,6 +249,29 @@ TEST_F(RunbookNowTest, ShowsOnlyTheSystemOfTheAlertAndItsFirstStep) {
   EXPECT_TRUE(appear_in_order(html, "export REDIS_NODES", "<h2 id=\"first-commands\">"));
   EXPECT_THAT(page("QuorumwatchSplitBrain", "system=all"),
               AllOf(HasSubstr("<h3>etcd</h3>"), Not(HasSubstr("REDIS_NODES="))));
+}
+
+TEST_F(RunbookNowTest, EveryOtherRunbookDefersToASplitBrainOfItsTarget) {
+  configure("{system: redis, name: r, members: [a, b]}");
+  observe({});
+  raise({});
+  alerts_.shown[0].first_step = "Start the Sentinels.";
+  report("other", "split_brain");
+  report("r", "failover_quorum_lost");
+  EXPECT_THAT(page("QuorumwatchQuorumLost"), HasSubstr("First step:</strong> Start the Sentinels."));
+
+  report("r", "isolated_leader");
+  report("r", "split_brain");
+  const auto defers = HasSubstr(
+      "</h1>\n<p><strong>First step:</strong> redis r has a split brain, or is at risk of one, so follow "
+      "<a href=\"QuorumwatchSplitBrain?system=redis&amp;target=r\">");
+  for (const auto* alert : {"QuorumwatchQuorumLost", "QuorumwatchNoFailOver", "QuorumwatchMemberUnanswered"})
+    EXPECT_THAT(page(alert), AllOf(defers, Not(HasSubstr("Start the Sentinels.")), HasSubstr("Impact</h2>")));
+  EXPECT_THAT(page("QuorumwatchSplitBrain"), Not(defers));
+
+  alerts_ = {};
+  EXPECT_THAT(page("QuorumwatchHostUnreachable"),
+              AllOf(HasSubstr("redis r has a split brain"), HasSubstr("redis other has a split brain")));
 }
 
 TEST_F(RunbookNowTest, TheQuerySelectsOneOfSeveralAlerts) {
