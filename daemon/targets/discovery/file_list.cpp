@@ -62,13 +62,6 @@ Matches expand(const std::string& pattern) {
   return out;
 }
 
-/// The name of a label that differs between two groups. Empty if there is none.
-std::string differing_label(const SdGroup& one, const SdGroup& other) {
-  const auto [left, right] = std::ranges::mismatch(one.labels, other.labels);
-  if (left == one.labels.end()) return right == other.labels.end() ? "" : right->first;
-  return right == other.labels.end() ? left->first : std::min(left->first, right->first);
-}
-
 }  // namespace
 
 FileList::FileList(const config::AddressSources& sources) : rule_(sources.rule) {
@@ -101,7 +94,7 @@ std::optional<config::Problem> FileList::find_mixed_labels() const {
           first_place = fmt::format("{}:{}", path, group.place.line);
         }
         // The values are not shown, because a label such as __param_password may hold a secret.
-        const auto label = differing_label(*first, group);
+        const auto label = separating_label(*first, group);
         if (label.empty()) continue;
         return config::Problem{.file = path,
                                .line = group.place.line,

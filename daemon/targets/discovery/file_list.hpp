@@ -16,7 +16,7 @@ struct Look {
   std::vector<std::string> problems;   ///< of what gave nothing new: its last good list is among `addresses`
   std::vector<std::string> absent;     ///< files that are named, and that nobody has seen yet
   std::vector<std::string> unmatched;  ///< patterns that nothing has matched yet, which is no problem
-  /// The first group whose labels differ from those of an earlier one, in the same file or another.
+  /// The first group that a label separates from an earlier one, in the same file or another.
   std::optional<config::Problem> mixed_labels = std::nullopt;
 };
 

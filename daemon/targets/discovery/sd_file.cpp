@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <optional>
 #include <set>
 
@@ -84,6 +85,16 @@ class JsonToYaml {
   std::optional<std::size_t> comment_;
 };
 
+/// True for `cluster`, `pg_cluster` and `cluster_name`, but not for `cluster_role`.
+bool names_a_cluster(std::string_view label) {
+  constexpr std::array<std::string_view, 7> kWords{"cluster", "cls",       "env",    "environment",
+                                                   "job",     "namespace", "service"};
+  const auto name = lower_case(label);
+  auto words = split(name, '_');
+  if (words.size() > 1 && (words.back() == "name" || words.back() == "id")) words.pop_back();
+  return !words.empty() && std::ranges::find(kWords, words.back()) != kWords.end();
+}
+
 class SdReader {
  public:
   SdReader(config::Problems& problems, bool json) : problems_(problems), json_(json) {}
@@ -126,8 +137,9 @@ class SdReader {
                       fmt::format("unknown key {}; valid keys: targets, labels", quote(entry.key)));
       }
     }
+    labelled.has_one_address = found_.size() == before + 1;
     const bool is_wanted =
-        groups_.empty() || (groups_.size() == 1 && groups_.front().labels != labelled.labels);
+        groups_.empty() || (groups_.size() == 1 && !separating_label(groups_.front(), labelled).empty());
     if (is_wanted && found_.size() > before) groups_.push_back(std::move(labelled));
   }
 
@@ -170,6 +182,19 @@ class SdReader {
 };
 
 }  // namespace
+
+std::string separating_label(const SdGroup& one, const SdGroup& other) {
+  // The labels of a single address usually describe that member, such as its name, zone or role.
+  const bool are_members = one.has_one_address && other.has_one_address;
+  for (const auto& [group, rest] : {std::pair(&one, &other), std::pair(&other, &one)}) {
+    for (const auto& [name, value] : group->labels) {
+      const auto same = rest->labels.find(name);
+      const bool differs = same == rest->labels.end() || same->second != value;
+      if (differs && (!are_members || names_a_cluster(name))) return name;
+    }
+  }
+  return "";
+}
 
 SdFile read_sd_file(std::string_view text, const std::string& file) {
   config::Problems problems(file);

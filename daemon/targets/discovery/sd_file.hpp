@@ -23,13 +23,17 @@ struct SdGroup {
   std::map<std::string, std::string> labels;
   config::Place place;
   std::string path;  ///< "[0]"
+  bool has_one_address = false;
 };
+
+/// The name of a label by which two groups may be separate clusters. Empty if there is none.
+std::string separating_label(const SdGroup& one, const SdGroup& other);
 
 /// A file in the format of Prometheus' `file_sd_configs`.
 struct SdFile {
   std::vector<SdAddress> addresses;  ///< usable only when there is no problem; labels are left out
   std::vector<config::Problem> problems;
-  std::vector<SdGroup> groups = {};  ///< the first one, and the first whose labels differ from it
+  std::vector<SdGroup> groups = {};  ///< the first one, and the first that a label separates from it
 };
 
 /// Reads JSON where `file` ends in .json, else YAML: a list of mappings with `targets`, a list of texts, and

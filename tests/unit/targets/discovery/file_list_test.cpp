@@ -116,6 +116,26 @@ TEST_F(FileListTest, FindsGroupsWithDifferentLabelsInOneFileOrSeveral) {
   EXPECT_EQ(files.look().mixed_labels.value_or(config::Problem()).line, 2U);
 }
 
+TEST_F(FileListTest, LabelsOfSingleMembersSeparateThemOnlyIfTheyNameACluster) {
+  auto files = list({"*.yml"});
+  put("a.yml", "- {targets: [a], labels: {ins: a, rack: r1, cluster_role: leader, pg_cluster: x}}\n");
+  put("b.yml", "- {targets: [b], labels: {ins: b, rack: r1, pg_cluster: x}}\n");
+  put("c.yml", "- {targets: [c], labels: {ins: c, rack: r2, pg_cluster: x}}\n");
+  EXPECT_FALSE(files.look().mixed_labels);
+
+  put("d.yml",
+      "- {targets: [d], labels: {ins: d, pg_cluster: x}}\n- {targets: [e], labels: {ins: e, pg_cluster: x}}\n"
+      "- {targets: [f], labels: {ins: f, pg_cluster: y}}\n");
+  EXPECT_THAT(files.look().mixed_labels.value_or(config::Problem()).print(),
+              HasSubstr("d.yml:3:3: [2]: the label 'pg_cluster' differs"));
+}
+
+TEST_F(FileListTest, AnyLabelSeparatesGroupsOfSeveralMembers) {
+  auto files = list({"*.yml"});
+  put("a.yml", "- {targets: [a, b], labels: {shop: x}}\n- {targets: [c, d], labels: {shop: y}}\n");
+  EXPECT_THAT(files.look().mixed_labels.value_or(config::Problem()).text, HasSubstr("'shop' differs"));
+}
+
 TEST_F(FileListTest, OneOfSeveralThatIsGoneTakesItsMembersWithItAtTheSecondLook) {
   put_targets("m-1.yml", "a");
   put_targets("m-2.yml", "b");
