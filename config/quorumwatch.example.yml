@@ -58,7 +58,7 @@ targets:
     # If the role also has REPLICATION and a matching pg_hba.conf line, the size of a split brain is reported in bytes.
     username: monitor
     # password_file: postgres.password
-    # sslmode is as in libpq. With `tls`, the default is verify-full.
+    # sslmode is as in libpq. The default is prefer, or verify-full with `tls`.
     # tls: {ca_file: postgres-ca.crt}
     # sslmode: verify-ca
 
@@ -93,9 +93,6 @@ targets:
     methods: [stamp, icmp]
     # zones: {10.0.0.1: rack-a, 10.0.0.2: rack-b, 10.0.0.3: rack-c}
 
-# One alert for a failed host instead of one for each symptom.
-causes: {explain: true}
-
 # Joins several addresses or names into one machine. Without an entry, each address is a machine of its own.
 # hosts:
 #   db-1: [10.0.2.1, db-1.internal]
@@ -108,15 +105,11 @@ reflector:
 placement:
   peers: [10.0.0.1, 10.0.0.2, 10.0.0.3]
 
-# The built-in rules are evaluated by default. To add your own, list them in `files` and set `builtin: true`.
+# The built-in rules are evaluated by default. To add your own, list them in `files`.
 rules:
   overrides:
     QuorumwatchReplicationLag: {for: 5m, labels: {team: database}}
     QuorumwatchClockUnproved: {enabled: false}
-    # Optional: network faults only warn, because a cluster that they harm raises its own critical alert.
-    QuorumwatchHostPartitioned: {labels: {severity: warning}}
-    QuorumwatchLinkFault: {labels: {severity: warning}}
-    QuorumwatchHeavyPacketLoss: {labels: {severity: warning}}
   # The base of the links in notifications. The daemon listens only on 127.0.0.1 until you set --web.listen-address (docs/production.md).
   external_url: https://monitor-a.example:10979
   # Resolve alerts whose target is unreachable, as Prometheus does. By default they stay active, marked as unknown.
@@ -130,14 +123,8 @@ alertmanagers:
     # password_file: alertmanager.password
 
 alerting:
-  # QuorumwatchWatchdog always fires, so its absence shows that alerting is broken. Route it to a dead man's switch,
-  # never to a pager. false disables it.
-  watchdog: true
-  # Adds a label such as fault="postgres orders: outage" to each alert. Add it to `group_by` in Alertmanager.
-  group_label: fault
-  # `cluster` names the site. `daemon` is this machine's host name, so that no daemon can resolve the alerts of another.
-  # Use the same labels in the scrape job of Prometheus.
-  external_labels: {cluster: prod, daemon: "env:HOSTNAME"}
+  # Added to every alert. Use the same labels in the scrape job of Prometheus.
+  external_labels: {cluster: prod}
   # Send no alerts while this Prometheus evaluates the same rules. Also add `sender: daemon` to the labels above.
   # mode: shadow
   # prometheus: {url: "http://10.0.8.1:9090"}

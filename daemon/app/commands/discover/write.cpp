@@ -29,26 +29,6 @@ constexpr std::string_view kHead =
 
 )";
 
-constexpr std::string_view kAlerting =
-    R"(# If you copy this file to other hosts, give each daemon its own name, so that none can resolve the alerts of another.
-alerting:
-  # Names the fault of each alert. Add this label to `group_by` in Alertmanager.
-  group_label: fault
-  external_labels:
-    daemon: {}
-
-)";
-
-constexpr std::string_view kOverrides =
-    R"(# Network faults only warn, because a cluster that they harm raises its own critical alert.
-rules:
-  overrides:
-    QuorumwatchHostPartitioned: {labels: {severity: warning}}
-    QuorumwatchLinkFault: {labels: {severity: warning}}
-    QuorumwatchHeavyPacketLoss: {labels: {severity: warning}}
-
-)";
-
 constexpr std::string_view kNodes = R"(
   # Other nodes: round-trip time, packet loss per direction and clock offset. Use the same member list on every node.
   # - system: nodes
@@ -123,10 +103,6 @@ class Writer {
     out_ = kHead;
     for (const auto& problem : view.problems) add_comment("", "INCOMPLETE: " + problem + ".", out_);
     if (!view.problems.empty()) out_ += '\n';
-    out_ += "# One alert for a failed host instead of one for each symptom.\ncauses: {explain: true}\n\n";
-    out_ += fmt::format(kAlerting, scalar(safe_name(view.name, "this-host")));
-    const auto is_cluster = [](const Finding& found) { return found.usable && found.system != "clocks"; };
-    if (std::ranges::any_of(findings, is_cluster)) out_ += kOverrides;
     out_ += "targets:\n  # This host: clock and TCP retransmissions.\n";
     out_ += fmt::format("  - system: host\n    name: {}\n", scalar(safe_name(view.name, "this-host")));
     for (auto& finding : findings) add(finding);
