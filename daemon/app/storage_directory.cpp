@@ -55,7 +55,7 @@ struct StorageDirectory::Lock {
 
   /// Writes nothing if the lock file exists: on a frozen file system, mkdir and O_CREAT block even then.
   Result<void> acquire() {
-    const auto file = path + "/lock";
+    const auto file = path + "/" + kLockFile;
     const bool exists = ::access(file.c_str(), F_OK) == 0;
     if (::access(path.c_str(), F_OK) != 0 && ::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST)
       warn("cannot create the storage directory", path);
@@ -104,6 +104,7 @@ Result<void> StorageDirectory::claim(const std::string& path) {
                  {{"path", path}, {"reason", "the file system does not respond"}});
     return {};
   }
+  locked_ = lock_->held;
   disorder_ = lock_->disorder;
   return outcome.get();
 }

@@ -50,7 +50,7 @@ Invalid usage or configuration.
 found a problem,
 .B ok\-to\-stop
 answered no, or
-.B check\-rules \-\-lint=fatal
+.B \-\-lint=fatal
 found a warning.
 .SH SIGNALS
 .TP
@@ -66,7 +66,13 @@ Shuts down within 5 seconds and saves the alert state for the next start.
 .B STATE_DIRECTORY
 Directory for the alert state, journal and recording, unless
 .B \-\-storage.path
-is set.
+is set. If it is empty, the daemon stores nothing.
+.TP
+.B XDG_STATE_HOME
+Without either of those, the daemon uses one directory for each configuration file in
+.IR $XDG_STATE_HOME/quorumwatch .
+Defaults to
+.IR ~/.local/state .
 .TP
 .B CREDENTIALS_DIRECTORY
 Directory that contains the secrets configured as
@@ -94,7 +100,9 @@ See
 .B NO_COLOR
 Disables coloured output if not empty.
 .SH FILES
-The Debian package uses these paths. A command that needs a configuration or a storage directory uses them by default.
+The Debian package uses these paths. Commands other than
+.B run
+read them by default.
 .TP
 .I /etc/quorumwatch/quorumwatch.yml
 The configuration.

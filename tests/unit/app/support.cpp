@@ -73,6 +73,8 @@ Child::Child(std::vector<std::string> args) {
   if (pid_ == 0) {
     dup2(ends[1], STDOUT_FILENO);
     dup2(ends[1], STDERR_FILENO);
+    // Without --storage.path, the daemon would write to the home directory.
+    setenv("STATE_DIRECTORY", "", 1);
     const std::vector<std::string_view> views(args.begin(), args.end());
     const int code = program(views);
     std::cout.flush();
@@ -151,7 +153,7 @@ Reply http(const std::string& address, const std::string& method, const std::str
   Reply reply;
   if (connect(socket, generic(to), sizeof(to)) == 0) {
     const auto request =
-        method + " " + path + " HTTP/1.1\r\nHost: test\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
+        method + " " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
     std::string text;
     if (send(socket, request.data(), request.size(), MSG_NOSIGNAL) == static_cast<ssize_t>(request.size())) {
       char buffer[65536];
@@ -192,7 +194,8 @@ const std::string& Alertmanager::wait_for(const std::string& text) {
       request.append(buffer, static_cast<std::size_t>(got));
       const auto head = request.find("\r\n\r\n");
       const auto length = request.find("Content-Length: ");
-      if (head == std::string::npos || length == std::string::npos) continue;
+      if (head == std::string::npos) continue;
+      if (length == std::string::npos) break;
       if (request.size() >= head + 4 + std::strtoul(request.c_str() + length + 16, nullptr, 10)) break;
     }
     constexpr std::string_view kReply = "HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
