@@ -49,8 +49,6 @@ inline constexpr Nanoseconds kShortestRefresh = std::chrono::seconds(5);
 /// What was found for the keys of one target.
 using Found = std::map<std::string, std::vector<std::string>>;
 
-inline constexpr std::string_view kSourcesHeading = "Addresses that are found";
-
 /// Declares the mapping. Files and addresses are left as they are written.
 void source_fields(Fields& fields, AddressSources& sources);
 

@@ -30,10 +30,11 @@ namespace {
 class FileReader {
  public:
   /// `known_files`: use these target files instead of reading them; may be null.
-  FileReader(const std::string& file, std::span<const Kind> kinds,
+  FileReader(const std::string& file, std::span<const Kind> kinds, Secrets secrets,
              const std::vector<TargetFile>* known_files = nullptr)
-      : reading_(file), known_files_(known_files) {
+      : reading_(file, secrets), known_files_(known_files) {
     config_.file = file;
+    defaults_->secrets = secrets;
     defaults_->kinds.assign(kinds.begin(), kinds.end());
   }
 
@@ -72,7 +73,6 @@ class FileReader {
     alerting_fields(root, config_.alerting);
     reflector_fields(root, config_.reflector);
     rules_fields(root, config_.rules);
-    causes_fields(root, config_.causes);
     journal_fields(root, config_.journal);
     recording_fields(root, config_.recording);
     placement_fields(root, config_.placement);
@@ -130,7 +130,7 @@ class FileReader {
 
   void read_target_file(const TargetFile& file) {
     config_.target_files.push_back(file);
-    Reading reading(file.path);
+    Reading reading(file.path, reading_.secrets);
     const auto document = std::make_shared<Document>();
     if (parse_document(*file.text, *document, reading.problems)) {
       const Node* node = document->root();
@@ -192,9 +192,11 @@ class FileReader {
         if ((!config_.rules.scrape_labels.contains(name) && !is_group_label) || is_reserved_label(name))
           continue;
         if (!clashing_labels_.insert(name).second) continue;
+        const std::string_view clash =
+            is_group_label ? "names an alert's fault; rename it, or set alerting.group_label to another name"
+                           : "is also in rules.scrape_labels; choose another name";
         reading.problems.add(definition.node->place, definition.path,
-                             fmt::format("the label {} is also in {}; choose another name", quote(name),
-                                         is_group_label ? "alerting.group_label" : "rules.scrape_labels"));
+                             fmt::format("the label {} {}", quote(name), clash));
       }
     };
     check(tuning.labels);
@@ -222,19 +224,20 @@ void metrics_field(Fields& fields, Config& config) {
                   "rules, pages and query API keep all series.");
 }
 
-Loaded load_file(const std::string& file, std::span<const Kind> kinds) {
-  FileReader reader(file, kinds);
+Loaded load_file(const std::string& file, std::span<const Kind> kinds, Secrets secrets) {
+  FileReader reader(file, kinds, secrets);
   const auto text = read_text_file(file, kMaxText);
   return text ? reader.read(*text) : reader.refuse(text.error().message());
 }
 
-Loaded load_text(std::string_view text, const std::string& file, std::span<const Kind> kinds) {
-  return FileReader(file, kinds).read(text);
+Loaded load_text(std::string_view text, const std::string& file, std::span<const Kind> kinds,
+                 Secrets secrets) {
+  return FileReader(file, kinds, secrets).read(text);
 }
 
 Loaded load_again(const std::string& text, const std::string& file,
                   const std::vector<TargetFile>& target_files, std::span<const Kind> kinds) {
-  return FileReader(file, kinds, &target_files).read(text);
+  return FileReader(file, kinds, Secrets::read, &target_files).read(text);
 }
 
 }  // namespace qw::config

@@ -130,9 +130,10 @@ struct Loaded {
 };
 
 /// Reads and checks a whole file; every problem at once, in order of line.
-Loaded load_file(const std::string& file, std::span<const Kind> kinds);
+Loaded load_file(const std::string& file, std::span<const Kind> kinds, Secrets secrets = Secrets::read);
 /// The same for text that is already there; `file` names it in problems and is what relative paths refer to.
-Loaded load_text(std::string_view text, const std::string& file, std::span<const Kind> kinds);
+Loaded load_text(std::string_view text, const std::string& file, std::span<const Kind> kinds,
+                 Secrets secrets = Secrets::read);
 
 /// The configuration reference as Markdown: every key with its type, default and sentence.
 std::string print_reference(std::span<const Kind> kinds);

@@ -31,7 +31,7 @@ void DerivedMeshes::note(Reading& reading, const TargetDefinition& definition, c
 void DerivedMeshes::complete(std::vector<TargetConfig>& targets) const {
   const Found found{{std::string(kFromTargets), {hosts_.begin(), hosts_.end()}}};
   for (const auto& [index, definition] : meshes_) {
-    Reading reading(definition.file);
+    Reading reading(definition.file, definition.defaults->secrets);
     reading.found = &found;
     auto mesh = read_target(reading, definition);
     // An invalid address is a problem of the target that lists it.

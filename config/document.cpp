@@ -110,6 +110,7 @@ class DocumentBuilder final : public YAML::EventHandler {
     if (found == anchors_.end()) throw Stop{place, "an alias cannot refer to a value that contains it"};
     count(place, found->second->size);
     if (stack_.size() + found->second->height > kMaxDepth) too_deep(place);
+    count_text(place, *found->second);
     attach(found->second);
   }
 
@@ -222,26 +223,36 @@ class DocumentBuilder final : public YAML::EventHandler {
     parent.has_key = false;
   }
 
+  /// Readers copy the text of an alias at each use. count() has already bounded this walk.
+  void count_text(Place place, const Node& node) {
+    constexpr std::size_t kMaxAliasedBytes = 16U << 20U;
+    aliased_bytes_ += node.text.size();
+    for (const Node* item : node.items) count_text(place, *item);
+    for (const Entry& entry : node.entries) {
+      aliased_bytes_ += entry.key.size();
+      count_text(place, *entry.value);
+    }
+    if (aliased_bytes_ > kMaxAliasedBytes)
+      throw Stop{place, fmt::format("aliases expand to more than {} MiB of text", kMaxAliasedBytes >> 20U)};
+  }
+
   Document& document_;
   std::vector<Frame> stack_;
   std::map<YAML::anchor_t, Node*> anchors_;  // of nodes that are complete
   std::uint64_t nodes_ = 0;
+  std::size_t aliased_bytes_ = 0;
 };
 
 namespace {
 
 // yaml-cpp takes U+0004 for the end of the text and passes invalid UTF-8 on, so neither may reach it.
 bool check_characters(std::string_view text, Problems& problems) {
-  if (is_utf16(text)) {
-    problems.add({1, 1}, "", "the file is UTF-16, which some editors call Unicode; save it as UTF-8");
-    return false;
-  }
   Place place{1, 1};
   std::uint64_t flow = 0;
   while (!text.empty()) {
     const CodePoint at = next_code_point(text);
     const bool blank = at.value == '\t' || at.value == '\n' || at.value == '\r';
-    if (!at.valid) problems.add(place, "", "not UTF-8");
+    if (!at.valid) problems.add(place, "", "not UTF-8; save the file as UTF-8");
     if (at.valid && !blank && is_control(at.value)) {
       problems.add(place, "",
                    fmt::format("control character U+{:04X}", static_cast<std::uint32_t>(at.value)));

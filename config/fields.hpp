@@ -84,6 +84,9 @@ class Fields {
   }
   /// Whether the key is written in the file, for a default that depends on another key.
   virtual bool is_set(std::string_view /*key*/) const { return false; }
+  /// False if the file is inspected away from the daemon's host, as in CI. The daemon's secrets and
+  /// environment variables may then be absent.
+  virtual bool has_environment() const { return true; }
   /// "file:line:column" of the key, else of this mapping: for a problem that shows only when a value is used.
   virtual std::string where(std::string_view /*key*/) const { return {}; }
   /// A list of addresses, for which a mapping may stand that says where they are found (addresses.hpp); then

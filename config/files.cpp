@@ -105,14 +105,18 @@ Result<Secret> make_secret(std::string_view text, std::string_view source) {
     return fail(ErrorKind::config,
                 fmt::format("{} is larger than {} KiB", quote(source, kLongestPath), kMaxSecret >> 10U));
   }
+  // Client libraries and login protocols would end the secret at that byte.
+  if (text.contains('\0')) {
+    return fail(ErrorKind::config,
+                fmt::format("{} contains a NUL byte; save it as UTF-8", quote(source, kLongestPath)));
+  }
   return Secret(std::string(text));
 }
 
 Result<Secret> read_secret_file(const std::string& path) {
   auto text = read_text_file(path, kMaxSecret);
   if (!text) return std::unexpected(text.error());
-  auto secret = is_utf16(*text) ? Result<Secret>(unreadable(path, "the file is UTF-16; save it as UTF-8"))
-                                : make_secret(without_marks(*text), path);
+  auto secret = make_secret(without_marks(*text), path);
   wipe(*text);
   return secret;
 }
@@ -145,10 +149,6 @@ Result<Secret> read_credential(const std::string& name) {
 }
 
 }  // namespace
-
-bool is_utf16(std::string_view text) {
-  return text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF");
-}
 
 std::string resolve_path(std::string_view path, const std::string& file) {
   // An absolute path replaces the folder, as operator/ does it.

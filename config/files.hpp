@@ -18,8 +18,9 @@ std::string resolve_path(std::string_view path, const std::string& file);
 /// on a reload. Errors name the file.
 Result<std::string> read_text_file(const std::string& path, std::size_t max_bytes);
 
-/// By its mark; some editors call it Unicode.
-bool is_utf16(std::string_view text);
+/// Whether the passwords, tokens, certificates and keys that a configuration names are read. With `skip`,
+/// they need not exist, and the configuration can be inspected but not run.
+enum class Secrets : std::uint8_t { read, skip };
 
 inline constexpr std::size_t kMaxSecret = 64U << 10U;
 

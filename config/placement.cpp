@@ -58,7 +58,7 @@ void section(Fields& fields, PlacementOptions& options) {
   fields.optional("username", &options.username, "Username, if the peers require basic authentication.");
   fields.optional("password_file", &options.password, "Password, if the peers require basic authentication.");
   if (!options.peers.empty() || !options.node_daemons.empty()) return;
-  const bool has_login = !options.username.empty() || !options.password.value.empty();
+  const bool has_login = !options.username.empty() || !options.password.source.empty();
   const bool configures_api = options.port != PlacementOptions().port || options.tls.enabled;
   fields.check("peers", !has_login, "needs at least one address, because the login is sent only to these");
   fields.check("peers", has_login || configures_api, "needs at least one address");

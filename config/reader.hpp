@@ -16,10 +16,12 @@ namespace qw::config {
 
 /// What the readers of one file share.
 struct Reading {
-  explicit Reading(std::string name) : file(std::move(name)), problems(file) {}
+  explicit Reading(std::string name, Secrets mode = Secrets::read)
+      : file(std::move(name)), problems(file), secrets(mode) {}
 
   std::string file;
   Problems problems;
+  Secrets secrets;
   /// Of everything outside the file that was read since it was last reset: secrets, certificates. Never to be
   /// printed, as a short secret could be guessed from it.
   std::uint64_t outside = 0;
@@ -58,6 +60,7 @@ class Reader final : public Fields {
   void named(std::string_view key, std::string_view doc, std::string_view entry_doc,
              const std::function<void(const Name&, Fields&)>& fields) override;
   bool is_set(std::string_view key) const override { return has(key); }
+  bool has_environment() const override { return reading_.secrets == Secrets::read; }
   bool addresses(std::string_view key, std::vector<std::string>* texts, const AddressRule& rule,
                  std::string_view doc) override;
   void assume(std::string_view key, FieldRef value, std::string_view text) override;

@@ -134,7 +134,7 @@ Unknown keys are rejected. `quorumwatch check FILE` validates a configuration.
 * When the file of a secret, certificate, key or CA changes, the new content is used within 5s, without a reload, and the target
   keeps its history. If the new content is unusable (partly written, or a key that does not match its certificate), the old
   content stays in use and the reason is logged. systemd updates credentials only when the service restarts.
-* *Addresses* are a list of strings, or a mapping that configures discovery: see "Addresses that are found" below. A target has at
+* *Addresses* are a list of strings, or a mapping that configures discovery: see "Address discovery" below. A target has at
   most 64 addresses (`clocks`: 256, `nodes`: 10,000).
 * A single string is accepted in place of a list. Anchors, aliases and merge keys (`<<`) are supported. Tags, duplicate keys and
   multiple documents are rejected. The file is limited to 4 MiB, 200,000 values and 32 levels of nesting.
@@ -180,8 +180,6 @@ std::string print_reference(std::span<const Kind> kinds) {
   reflector_fields(describer, reflector);
   RulesOptions rules;
   rules_fields(describer, rules);
-  CausesOptions causes;
-  causes_fields(describer, causes);
   out += fmt::format("| `hosts` | mapping of lists | | {} |\n", cell(kHostsDoc));
   JournalOptions journal;
   journal_fields(describer, journal);
@@ -204,7 +202,7 @@ std::string print_reference(std::span<const Kind> kinds) {
   TlsOptions tls;
   watched_tls_fields(whole, tls);
 
-  out += fmt::format("\n## {}\n\n{}\n", kSourcesHeading, kSourcesDoc);
+  out += fmt::format("\n## Address discovery\n\n{}\n", kSourcesDoc);
   describer.header();
   AddressSources sources;
   source_fields(describer, sources);

@@ -46,7 +46,7 @@ std::uint64_t fingerprint(const Node& node, const Period& period, const std::str
 std::function<FoundPlan(const Found&)> reader_of(std::shared_ptr<const TargetDefinition> definition,
                                                  const Kind& kind) {
   return [definition = std::move(definition), read = kind.read](const Found& found) {
-    Reading reading(definition->file);
+    Reading reading(definition->file, definition->defaults->secrets);
     reading.found = &found;
     const StandardTarget standard(definition->node, definition->defaults->kinds);
     Reader again(reading, standard.node(), definition->path);

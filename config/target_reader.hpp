@@ -28,6 +28,7 @@ struct TargetDefaults {
   Thresholds thresholds;
   std::shared_ptr<const HostNames> hosts;
   std::vector<Kind> kinds;
+  Secrets secrets = Secrets::read;
 };
 
 /// Where a target is defined.

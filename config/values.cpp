@@ -116,7 +116,7 @@ class ValueReader {
     if (node_.text.contains('\n') || node_.text.starts_with("-----"))
       return problem("expected the name of a file, got a multi-line string");
     value->value = resolve_path(node_.text, reading_.file);
-    if (is_per_group()) return;
+    if (is_skipped()) return;
     note_file(value->value);
     const auto hash = hash_file(value->value);
     if (hash) {
@@ -134,7 +134,7 @@ class ValueReader {
       return problem(fmt::format("expected a file, env:NAME or credential:NAME, got {}", kind_of(node_)));
     }
     value->source = node_.text;
-    if (is_per_group()) return;
+    if (is_skipped()) return;
     const auto path = secret_path(node_.text, reading_.file);
     if (!path.empty()) note_file(path);
     auto secret = read_secret(node_.text, reading_.file);
@@ -199,7 +199,8 @@ class ValueReader {
   }
 
  private:
-  bool is_per_group() const {
+  bool is_skipped() const {
+    if (reading_.secrets == Secrets::skip) return true;
     if (!reading_.per_group.contains(&node_)) return false;
     reading_.skipped_file = true;
     return true;

@@ -21,6 +21,7 @@ struct Inputs {
 
 /// Blocks. Without a configuration file this host is monitored; without a web configuration there are no
 /// users and no TLS.
-Inputs read_inputs(const std::string& config_file, const std::string& web_config_file);
+Inputs read_inputs(const std::string& config_file, const std::string& web_config_file,
+                   config::Secrets secrets = config::Secrets::read);
 
 }  // namespace qw

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <boost/asio/io_context.hpp>
 #include <iostream>
+#include <iterator>
 
 #include "config/problems.hpp"
 #include "config/target_template.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
-#include "daemon/alerting/notify/notifier.hpp"
 #include "daemon/app/commands/check_warnings.hpp"
 #include "daemon/app/commands/inputs.hpp"
 #include "daemon/app/notify_plan.hpp"
@@ -46,7 +46,7 @@ bool make_all(const Inputs& inputs) {
                              made.error().message());
   }
 
-  if (const auto notify = notify_options(inputs.config.alerting, host_name()); !notify) {
+  if (const auto notify = notify_options(inputs.config); !notify) {
     good = false;
     std::cerr << notify.error().message() + '\n';
   }
@@ -63,38 +63,11 @@ bool make_all(const Inputs& inputs) {
   return good;
 }
 
-/// Users who configure their first Alertmanager should learn of the watchdog alert here, not from their
-/// pager.
-void print_watchdog_note(const config::AlertingOptions& alerting) {
-  if (alerting.alertmanagers.empty() || !alerting.watchdog) return;
-  std::cout << "note: " << notify::kWatchdog
-            << " always fires. Route it to a dead man's switch, or set alerting.watchdog: false.\n";
-}
-
-/// Causes need the evidence of several targets, and folding matters only where alerts are sent.
-void suggest_explain(const config::Config& config) {
-  if (config.causes.explain || (config.targets.size() < 2 && config.templates.empty()) ||
-      config.alerting.alertmanagers.empty())
-    return;
-  std::cout
-      << "note: set `causes: {explain: true}` to get one alert for a failed host instead of one for each "
-         "symptom.\n";
-}
-
 void print_warnings(std::vector<config::Problem> warnings) {
   for (auto& warning : warnings) {
     warning.text = "warning: " + warning.text;
     std::cerr << warning.print() << '\n';
   }
-}
-
-/// Checks the discovery files. A missing file may appear later, but an invalid one is a problem.
-bool check_members(const config::Config& config) {
-  const auto checked = members::check_files(config);
-  for (const auto& problem : checked.problems) std::cerr << problem << '\n';
-  print_warnings(checked.warnings);
-  for (const auto& note : checked.notes) std::cout << note << '\n';
-  return checked.problems.empty();
 }
 
 void note_unchecked(const config::Config& config) {
@@ -141,11 +114,18 @@ int check_command(const Flags& flags) {
     return kBadUsage;
   }
 
+  const auto secrets = flags.syntax_only ? config::Secrets::skip : config::Secrets::read;
   Inputs inputs;
-  if (!read_inputs(flags, inputs)) return kBadUsage;
+  if (!read_inputs(flags, inputs, secrets)) return kBadUsage;
   // The web configuration contains no targets.
   if (flags.config_file.empty()) inputs.config = {};
-  if (!make_all(inputs) || !check_members(inputs.config)) return kBadUsage;
+  if (!flags.syntax_only && !make_all(inputs)) return kBadUsage;
+
+  // A missing discovery file may appear later, but an invalid one is a problem.
+  auto members = members::check_files(inputs.config, secrets);
+  for (const auto& problem : members.problems) std::cerr << problem << '\n';
+  for (const auto& note : members.notes) std::cout << note << '\n';
+  if (!members.problems.empty()) return kBadUsage;
 
   if (!inputs.unreadable_rules.empty())
     return reject_rule_files(inputs, inputs.unreadable_rules.front(),
@@ -153,17 +133,20 @@ int check_command(const Flags& flags) {
   if (!inputs.idle_rules.empty())
     return reject_rule_files(inputs, inputs.idle_rules.front(), idle_text(inputs.idle_rules));
 
-  for (const auto& warning : config::web_warnings(inputs.web))
-    std::cerr << fmt::format("{}: warning: {}\n", flags.web_config_file, warning);
-  print_warnings(rule_warnings(inputs.config, inputs.rules));
-  print_warnings(lost_alert_warnings(inputs));
+  auto warnings = std::move(members.warnings);
+  std::ranges::move(rule_warnings(inputs.config, inputs.rules), std::back_inserter(warnings));
+  std::ranges::move(lost_alert_warnings(inputs), std::back_inserter(warnings));
+  print_warnings(warnings);
   note_unchecked(inputs.config);
-  print_watchdog_note(inputs.config.alerting);
-  suggest_explain(inputs.config);
 
-  std::cout << fmt::format(
-      "{}: good, {}{}\n", flags.config_file.empty() ? flags.web_config_file : flags.config_file,
-      describe_targets(inputs.config), flags.config_file.empty() ? "" : describe_rules(inputs));
+  const auto& file = flags.config_file.empty() ? flags.web_config_file : flags.config_file;
+  if (flags.lint_fatal && !warnings.empty()) {
+    std::cerr << fmt::format("{}: failed, because --lint=fatal allows no warnings\n", file);
+    return 3;
+  }
+  std::cout << fmt::format("{}: good, {}{}{}\n", file, describe_targets(inputs.config),
+                           flags.config_file.empty() ? "" : describe_rules(inputs),
+                           flags.syntax_only ? "; secrets and certificates were not checked" : "");
   return 0;
 }
 

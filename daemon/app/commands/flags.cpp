@@ -29,8 +29,7 @@ struct CommandWord {
 };
 
 constexpr std::array<CommandWord, 20> kCommands{{
-    {"run", Command::run, " [FILE]", "run the daemon and monitor the configured targets",
-     "--config.file=quorumwatch.yml --storage.path=state"},
+    {"run", Command::run, " [FILE]", "run the daemon and monitor the configured targets", "quorumwatch.yml"},
     {"check", Command::check, " [FILE]", "validate the configuration and report all errors",
      "quorumwatch.yml"},
     {"status", Command::status, " [TARGET]",
@@ -56,7 +55,7 @@ constexpr std::array<CommandWord, 20> kCommands{{
      "show why an alert is or is not firing in the daemon at $QUORUMWATCH_URL (default: this host)",
      "ReplicationLag orders"},
     {"report", Command::report, " [TARGET]", "print an incident report in Markdown from the daemon's journal",
-     "--storage.path=/var/lib/quorumwatch --since=2h"},
+     "--since=2h"},
     {"record", Command::record, " [TARGET...]",
      "write probe results to stdout (gzip), for replay or a bug report",
      "sessions --config.file=quorumwatch.yml --for=5m >sessions.recording.gz"},
@@ -155,6 +154,10 @@ Result<void> set_storage(Flags& flags, const std::string& value) {
 Result<void> set_lint(Flags& flags, const std::string& value) {
   if (value != "warn" && value != "fatal") return bad(fmt::format("expected warn or fatal, got '{}'", value));
   flags.lint_fatal = value == "fatal";
+  return {};
+}
+Result<void> set_syntax_only(Flags& flags, const std::string& /*value*/) {
+  flags.syntax_only = true;
   return {};
 }
 Result<void> set_promql_version(Flags& flags, const std::string& value) {
@@ -267,8 +270,8 @@ const std::vector<Flag>& all_flags() {
        "configuration file, or - for standard input; without it, run monitors only this host",
        false,
        set_config,
-       {Command::run, Command::check, Command::once, Command::rules, Command::test_alert, Command::record,
-        Command::replay}},
+       {Command::run, Command::check, Command::once, Command::rules, Command::test_alert, Command::report,
+        Command::record, Command::replay}},
       {"web.listen-address",
        "ADDR:PORT",
        "HTTP listen address; repeatable (default: 127.0.0.1:10979)",
@@ -277,7 +280,8 @@ const std::vector<Flag>& all_flags() {
        {Command::run, Command::status, Command::ok_to_stop, Command::explain}},
       {"storage.path",
        "DIR",
-       "directory for alert state, journal and recording (default: $STATE_DIRECTORY)",
+       "directory for alert state, journal and recording (default: $STATE_DIRECTORY, or one for each "
+       "configuration file in ~/.local/state/quorumwatch)",
        false,
        set_storage,
        {Command::run, Command::report, Command::record, Command::replay}},
@@ -340,8 +344,14 @@ const std::vector<Flag>& all_flags() {
        "warn or fatal; with fatal, warnings cause exit code 3 (default: warn)",
        false,
        set_lint,
-       {Command::check_rules},
+       {Command::check, Command::check_rules},
        {"warn", "fatal"}},
+      {"syntax-only",
+       "",
+       "do not require the daemon's secrets, certificates, keys and environment variables, as in CI",
+       false,
+       set_syntax_only,
+       {Command::check}},
       {"promql.version",
        "N",
        "use the range semantics of Prometheus 2 or 3 (default: 3, falling back to 2)",
@@ -668,7 +678,7 @@ std::string help_text(std::optional<Command> of) {
   out += fmt::format("  {:<34} {}\n", "--help", "print this text");
   out +=
       "\nexit codes: 0 success, 1 runtime error (once: a probe failed), 2 invalid usage or configuration,\n"
-      "3 problems found (--fail-on, check-rules --lint); ok-to-stop: 0 yes, 1 unknown, 3 no\n";
+      "3 problems found (--fail-on, --lint=fatal); ok-to-stop: 0 yes, 1 unknown, 3 no\n";
   return out;
 }
 

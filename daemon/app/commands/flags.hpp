@@ -62,11 +62,12 @@ struct Flags {
   std::vector<std::pair<WallTime, WallTime>> undelivered;
   bool anonymous = false;                 ///< of record
   std::optional<Nanoseconds> record_for;  ///< how long from now on
-  bool lint_fatal = false;                ///< warnings of check-rules are an error
+  bool lint_fatal = false;                ///< warnings of check and check-rules are an error
+  bool syntax_only = false;               ///< of check
   std::string promql_version;             ///< of test-rules: "2", "3" or empty
   /// How far back report, record and replay go; nothing: it was not given.
   std::optional<Nanoseconds> since;
-  std::string storage_path;  ///< empty: $STATE_DIRECTORY, or nowhere
+  std::string storage_path;  ///< empty: $STATE_DIRECTORY, or the user's state directory
   std::string root = "/";    ///< of the host that `discover` looks at
   bool json = false;
   std::string fail_on;                        ///< of once and status: "warning", "critical" or empty

@@ -20,9 +20,9 @@ void find_credentials() {
 
 }  // namespace
 
-bool read_inputs(const Flags& flags, Inputs& into) {
+bool read_inputs(const Flags& flags, Inputs& into, config::Secrets secrets) {
   find_credentials();
-  into = read_inputs(flags.config_file, flags.web_config_file);
+  into = read_inputs(flags.config_file, flags.web_config_file, secrets);
   for (const auto& problem : into.problems) std::cerr << problem.print() << '\n';
   for (const auto& file : into.config.secrets) {
     if (file.has_blank)

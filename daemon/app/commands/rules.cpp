@@ -89,7 +89,7 @@ int check_rules_command(const Flags& flags, std::ostream& out, std::ostream& err
 
 int print_rules_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   Inputs inputs;
-  if (!read_inputs(flags, inputs)) return kBadUsage;
+  if (!read_inputs(flags, inputs, config::Secrets::skip)) return kBadUsage;
   // Prometheus would load an incomplete file without complaint.
   if (const auto text = idle_text(inputs.idle_rules); !text.empty()) {
     err << "quorumwatch: " << text << '\n';

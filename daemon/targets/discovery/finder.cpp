@@ -228,9 +228,10 @@ Task<config::FoundPlan> plan_with(async::WorkerPool& disk, const Target& target,
   co_return std::move(*plan);
 }
 
-Checked check_files(const config::Config& config) {
+Checked check_files(const config::Config& config, config::Secrets secrets) {
   Checked out;
   for (const auto* list : {&config.targets, &config.templates}) {
+    if (secrets == config::Secrets::skip) break;
     for (const auto& target : *list) check_api_logins(target, out);
   }
   sort_out(out.notes);

@@ -84,6 +84,6 @@ struct Checked {
   std::vector<std::string> notes;
   std::vector<config::Problem> warnings = {};
 };
-Checked check_files(const config::Config& config);
+Checked check_files(const config::Config& config, config::Secrets secrets = config::Secrets::read);
 
 }  // namespace qw::members

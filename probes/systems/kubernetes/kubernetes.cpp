@@ -134,7 +134,8 @@ void check_leases(config::Fields& fields, const std::vector<std::string>& leases
 void use_own_api(config::Fields& fields, Access& access, config::SecretFile& token) {
   const char* const host = std::getenv("KUBERNETES_SERVICE_HOST");
   const char* const port = std::getenv("KUBERNETES_SERVICE_PORT");
-  fields.check("members", host != nullptr, "is required outside a Pod: list the API servers");
+  fields.check("members", host != nullptr || !fields.has_environment(),
+               "is required outside a Pod: list the API servers");
   if (host == nullptr) return;
   access.members = {
       {.host = host, .port = static_cast<std::uint16_t>(parse_uint64(port ? port : "").value_or(443))}};

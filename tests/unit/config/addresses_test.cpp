@@ -135,7 +135,7 @@ TEST(Addresses, TheReferenceTellsOfBoth) {
   const auto text = print_reference(kKinds);
   EXPECT_THAT(text, HasSubstr("| `cows` | addresses | required | The cows. |\n"));
   EXPECT_THAT(text, HasSubstr("| `dogs` | addresses |  | The dogs. |\n"));
-  EXPECT_THAT(text, HasSubstr("\n## Addresses that are found\n"));
+  EXPECT_THAT(text, HasSubstr("\n## Address discovery\n"));
   EXPECT_THAT(text, HasSubstr("| `refresh` | duration | `30s` | "));
 }
 

@@ -33,7 +33,7 @@ TEST(Secrets, ComeFromAFileBesideTheConfiguration) {
                         {"\xEF\xBB\xBFpass\r\n", "pass"},
                         {" p a s s \n", " p a s s "},
                         {"a\nb\n", "a\nb"},
-                        {std::string("a\0b", 3), std::string("a\0b", 3)},
+                        {"caf\xE9\n", "caf\xE9"},
                         {std::string(kMaxSecret, 'x'), std::string(kMaxSecret, 'x')}};
   for (const auto& c : cases) {
     folder.write("sub/the.password", c.content);
@@ -61,11 +61,11 @@ TEST(Secrets, ATokenIsTrimmedAndMustFitOnOneLine) {
   EXPECT_EQ(load_file(file, toy::kinds()).problems.at(0).text, "the token consists only of whitespace");
 }
 
-TEST(Secrets, AFileOfAnotherEncodingIsNamed) {
+TEST(Secrets, AFileWithANulByteIsRejected) {
   const ScratchFolder folder;
   const auto file = folder.write("password", std::string("\xFF\xFEp\0a\0", 6));
   EXPECT_EQ(read_secret(file, "").error().message(),
-            fmt::format("cannot read '{}': the file is UTF-16; save it as UTF-8", file));
+            fmt::format("'{}' contains a NUL byte; save it as UTF-8", file));
 }
 
 TEST(Secrets, ComeFromTheEnvironmentAndFromCredentials) {
