@@ -62,7 +62,7 @@ class Watcher:
         threading.Thread(target=server.serve_forever, daemon=True).start()
         receivers = [{"url": f"http://127.0.0.1:{server.server_port}"}]
         config = site.directory / f"{name}.yml"
-        config.write_text(json.dumps({"targets": targets, "causes": {"explain": True}, "alertmanagers": receivers}))
+        config.write_text(json.dumps({"targets": targets, "alertmanagers": receivers}))
         (site.directory / name).mkdir()
         self.daemon = LocalDaemon(site.directory / name, config, **options)
         site.callback(self.daemon.stop)

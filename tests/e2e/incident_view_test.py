@@ -84,7 +84,6 @@ class IncidentView(unittest.TestCase):
                 {"system": "redis", "name": "cache", "members": members},
                 {"system": "redis", "name": "other", "members": [f"127.0.0.2:{second}"]},
             ],
-            "causes": {"explain": True},
         }
         pathlib.Path(self.directory, "q.yml").write_text(json.dumps(configuration))
         daemon = self.start_daemon()

@@ -95,7 +95,7 @@ def in_case(case, raised, labels=None):
     return [entry | {"labels": entry["labels"] | {"case": case} | (labels or {})} for entry in raised]
 
 
-WITHOUT_THE_KEY = ("NoLeader orders", "SplitBrain orders", "NoLeader control", "HostPartitioned node-1")
+WITHOUT_FAULT = ("NoLeader orders", "SplitBrain orders", "NoLeader control", "HostPartitioned node-1")
 # Alerts that fire together, and the notifications that they must cause.
 GROUPS = {
     "a lost quorum, as three daemons see it": (
@@ -118,18 +118,11 @@ GROUPS = {
         ],
     ),
     "synonyms": (
-        alerts(
-            "SplitBrain shop",
-            "GroupSplit shop",
-            "QuorumLost shop",
-            "NoMajority shop",
-            "ViewsDiffer shop",
-            "GossipViewsDiffer shop",
-        ),
+        alerts("SplitBrain shop", "DivergedWrites shop", "QuorumLost shop", "NoLeader shop", "ViewsDiffer shop"),
         [
-            ("pager", "SplitBrain shop", "GroupSplit shop"),
-            ("pager", "QuorumLost shop", "NoMajority shop"),
-            ("tickets", "ViewsDiffer shop", "GossipViewsDiffer shop"),
+            ("pager", "SplitBrain shop", "DivergedWrites shop"),
+            ("pager", "QuorumLost shop", "NoLeader shop"),
+            ("tickets", "ViewsDiffer shop"),
         ],
     ),
     "another target pages separately": (
@@ -154,12 +147,12 @@ GROUPS = {
     "a warning absorbs no page": (
         [
             *alerts("QuorumLost shop", "SplitBrain shop", severity="warning"),
-            *alerts("NoLeader shop", "GroupSplit shop"),
+            *alerts("NoLeader shop", "DivergedWrites shop"),
         ],
         [
             ("tickets", "QuorumLost shop", "SplitBrain shop"),
             ("pager", "NoLeader shop"),
-            ("pager", "GroupSplit shop"),
+            ("pager", "DivergedWrites shop"),
         ],
     ),
     "the Sentinels' quorum is not the outage": (
@@ -401,7 +394,7 @@ class Notifications(unittest.TestCase):
         named = iter(with_fault([entry for case in cases for entry in case]))
         for case in cases:
             cls.request("/api/v2/alerts", json.dumps([next(named) for _ in case]).encode())
-        cls.request("/api/v2/alerts", json.dumps(in_case("without the key", alerts(*WITHOUT_THE_KEY))).encode())
+        cls.request("/api/v2/alerts", json.dumps(in_case("without fault", alerts(*WITHOUT_FAULT))).encode())
 
     @classmethod
     def request(cls, path, body=None):
@@ -522,13 +515,13 @@ class Notifications(unittest.TestCase):
             ("tickets", ["control", "orders"]),
         )
 
-    def test_without_the_group_label_no_alert_joins_the_page_of_another(self):
+    def test_without_the_fault_label_no_alert_joins_the_page_of_another(self):
         self.assertCountEqual(
-            self.delivered("without the key", WITHOUT_THE_KEY), [("pager", name) for name in WITHOUT_THE_KEY]
+            self.delivered("without fault", WITHOUT_FAULT), [("pager", name) for name in WITHOUT_FAULT]
         )
 
     def test_all_alerts_of_a_page_have_the_same_summary(self):
-        self.delivered("synonyms", ["SplitBrain shop", "GroupSplit shop", "QuorumLost shop", "NoMajority shop"])
+        self.delivered("synonyms", ["SplitBrain shop", "DivergedWrites shop", "QuorumLost shop", "NoLeader shop"])
         pages = [body for body in self.webhooks("synonyms") if body["receiver"] == "pager"]
         self.assertEqual(
             {body["groupLabels"]["fault"]: body["commonAnnotations"].get("summary") for body in pages},

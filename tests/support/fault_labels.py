@@ -27,7 +27,7 @@ def with_fault(alerts: list[Alert]) -> list[Alert]:
             "targets": [],
             "rules": {"files": ["rules.yml"], "builtin": False, "interval": "1s"},
             "alertmanagers": [f"http://{receivers.http}"],
-            "alerting": {"group_label": "fault", "watchdog": False},
+            "alerting": {"watchdog": False},
         }
         Path(folder, "quorumwatch.yml").write_text(json.dumps(config))
 

@@ -36,7 +36,7 @@ Silence::Silence(const std::vector<Labels>& firing)
   }
   for (const auto& label : firing.front()) {
     const auto has_label = [&label](const Labels& alert) { return alert.get(label.first) == label.second; };
-    // The link must also work without `alerting.group_label`, which is off by default.
+    // The link does not use `fault`, which `alerting.group_label` can rename.
     if (label.first != "fault" && !kOmitted.contains(label.first) && std::ranges::all_of(firing, has_label))
       values_[label.first].insert(label.second);
   }

@@ -106,7 +106,6 @@ class Installation(Machines):
         settings |= {
             "targets": [target for cluster in self.clusters.values() for target in cluster.targets()],
             "hosts": {host: [nodes[name]["address"] for name in names] for host, names in self.servers_on.items()},
-            "causes": {"explain": True},
         }
         (self.directory / "monitor.yml").write_text(json.dumps(settings))
         subprocess.run(self._command("monitor", "check"), stdout=subprocess.DEVNULL, check=True)
