@@ -6,9 +6,9 @@
 #include <array>
 #include <string_view>
 
-#include "config/rules.hpp"
 #include "config/tuning_fields.hpp"
 #include "daemon/core/base/ascii.hpp"
+#include "daemon/core/base/node_name.hpp"
 #include "daemon/core/base/text.hpp"
 
 namespace qw::config {
@@ -73,16 +73,19 @@ void relabel_fields(Fields& fields, RelabelOptions& options) {
 
 void group_label_field(Fields& fields, AlertingOptions& options) {
   fields.optional("group_label", &options.group_label,
-                  "The name of a label, usually `fault`, that is added to every alert and names its fault, "
-                  "such as `postgres orders: outage`. Group by it in Alertmanager to get one notification "
-                  "for each fault. Setting it repeats the firing alerts once.");
+                  "The name of the label that is added to every alert and names its fault, such as "
+                  "`postgres orders: outage`. Group by it in Alertmanager to get one notification for each "
+                  "fault. Change it only if you use `fault` for something else.");
   const auto& name = options.group_label;
-  if (name.empty()) return;
   fields.check("group_label", is_label_name(name), "expected a label name such as 'fault'");
-  const bool is_taken = is_reserved_label(name) || name == "daemon" || name == "worsened" ||
-                        options.external_labels.contains(name);
+  const bool is_taken = is_reserved_label(name) || name == "daemon" || name == "worsened";
   fields.check("group_label", !is_taken,
                fmt::format("alerts already have the label '{}'; use another name, such as 'fault'", name));
+  fields.check(
+      "external_labels", !options.external_labels.contains(name),
+      fmt::format(
+          "the label '{}' names an alert's fault; rename it, or set alerting.group_label to another name",
+          name));
 }
 
 void alerting_section(Fields& fields, AlertingOptions& options) {
@@ -97,9 +100,11 @@ void alerting_section(Fields& fields, AlertingOptions& options) {
       "external_labels", &options.external_labels,
       "Labels added to every alert that does not already have them, as in Prometheus' `global` "
       "section. They must match those of Prometheus for Alertmanager to deduplicate alerts. "
-      "If several daemons probe a target, give each its own value of `daemon`, so that none can "
-      "resolve the alerts of another. A value `env:NAME` is read from that environment variable, and "
-      "`env:HOSTNAME` defaults to the name of the machine.");
+      "The label `daemon` keeps one daemon from resolving the alerts of another. It defaults to the name of "
+      "the Kubernetes node (`QUORUMWATCH_NODE`) or else of the host, and has no default for `one_node` "
+      "targets or if "
+      "`rules.scrape_labels` is set. An empty value omits a label. A value `env:NAME` is read from that "
+      "environment variable, and `env:HOSTNAME` defaults to the name of the machine.");
   expand_label_values(fields, "external_labels", options.external_labels);
   for (const auto& [name, value] : options.external_labels) {
     fields.check("external_labels", is_label_name(name), fmt::format("'{}' is not a valid label name", name));
@@ -120,10 +125,23 @@ void alerting_section(Fields& fields, AlertingOptions& options) {
                "must be between 1s and 2m");
   fields.optional("watchdog", &options.watchdog,
                   "Whether to send QuorumwatchWatchdog, an alert that always fires. Its absence shows that "
-                  "the alerting pipeline is broken.");
+                  "the alerting pipeline is broken. If this key is omitted, the alert is withheld from an "
+                  "Alertmanager whose configuration shows that no child route matches it.");
+  options.watchdog_needs_route = !fields.is_set("watchdog");
 }
 
 }  // namespace
+
+Labels external_labels_of(const AlertingOptions& alerting, const RulesOptions& rules) {
+  auto written = alerting.external_labels;
+  // With scrape labels, the alerts must equal those that Prometheus sends.
+  if (rules.scrape_labels.empty()) written.try_emplace("daemon", machine_name());
+  Labels labels;
+  for (const auto& [name, value] : written) {
+    if (!value.empty()) labels.set(name, value);
+  }
+  return labels;
+}
 
 void alerting_fields(Fields& fields, AlertingOptions& options) {
   fields.short_list("alertmanagers", "url",

@@ -4,8 +4,10 @@
 #include <vector>
 
 #include "config/fields.hpp"
+#include "config/rules.hpp"
 #include "config/tls.hpp"
 #include "daemon/core/base/pattern.hpp"
+#include "daemon/core/model/labels.hpp"
 
 namespace qw::config {
 
@@ -38,11 +40,15 @@ struct AlertingOptions {
   std::string mode = "primary";
   HttpOptions prometheus;  ///< of mode shadow
   std::map<std::string, std::string> external_labels;
-  std::string group_label;  ///< the name of the label that names an alert's fault; if empty, none is added
+  std::string group_label = "fault";  ///< the name of the label that names an alert's fault
   std::vector<RelabelOptions> relabel;
   Nanoseconds resend_interval = std::chrono::seconds(30);
   bool watchdog = true;
+  bool watchdog_needs_route = true;  ///< unless the key `watchdog` is set
 };
+
+/// `alerting.external_labels` with the default of `daemon`, and without the labels that are empty.
+Labels external_labels_of(const AlertingOptions& alerting, const RulesOptions& rules);
 
 /// Declares both root keys.
 void alerting_fields(Fields& fields, AlertingOptions& options);

@@ -4,7 +4,7 @@ templates: [quorumwatch.tmpl]
 
 route:
   receiver: tickets
-  # The daemon sets `fault` if its configuration has `alerting: {group_label: fault}`. `cluster` is the usual label of a site.
+  # The label `fault` names an alert's fault, such as `postgres orders: outage`. `cluster` is the usual label of a site.
   # Do not add `daemon` or `instance`: each daemon's copy of an alert would page separately.
   group_by: [cluster, fault]
   group_wait: 10s
@@ -25,7 +25,7 @@ route:
         - {matchers: ['severity="critical"'], receiver: pager, group_wait: 2s}
     # The hosts of a lost rack are found within a minute.
     - {matchers: ['fault!=""'], group_wait: 1m, routes: *receivers}
-    # An alert without the label, such as one from Prometheus, never joins the page of another alert.
+    # An alert without the label, such as one from a rule of your own in Prometheus, never joins the page of another alert.
     - {group_by: [cluster, alertname, system, target, scope, host, worsened], routes: *receivers}
 
 receivers:

@@ -226,7 +226,7 @@ App::Impl::Impl(const AppOptions& options, Inputs inputs_)
       http(
           io.get_executor(), [this](net::ServerRequest request) { return answer(std::move(request)); },
           net::HttpServer::Limits(), bug_sink()),
-      notifier(net, clock, bug_sink(), backlog_checks(rules.pipeline())),
+      notifier(net, clock, bug_sink(), backlog_checks(rules.pipeline()), &workers.probes),
       configuration(
           {.executor = io.get_executor(),
            .clock = clock,
@@ -506,6 +506,7 @@ status::View App::Impl::view() const {
   out.alerts =
       alert_handlers.alerts("", [this](const Labels& labels) { return notifier.delivery_of(labels); });
   out.delivery_note = notifier.delivery_note();
+  out.heartbeat_note = notifier.heartbeat_note();
   if (const auto deliveries = notifier.stats(); !deliveries.empty())
     out.alertmanager_url = std::ranges::max_element(deliveries, {}, &Delivery::last_success)->alertmanager;
   node_alerts.add_to(out.alerts);

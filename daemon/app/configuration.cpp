@@ -116,7 +116,7 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
   const bool first = listening_.empty();
   if (!first && next.web.tls != web_.tls)
     return fail(ErrorKind::config, "TLS cannot be turned on or off without a restart");
-  auto notify = notify_options(next.config.alerting, host_name());
+  auto notify = notify_options(next.config);
   if (!notify) return std::unexpected(notify.error());
 
   Undo undo;
@@ -140,8 +140,6 @@ Result<void> Configuration::put_in_place(Inputs next, std::shared_ptr<members::T
     return fail(ErrorKind::config, join(errors, [](const auto& error) { return error.message(); }));
   undo.never();
 
-  for (const auto& warning : config::web_warnings(next.web))
-    log::warning("insecure web configuration", {{"file", files_.web}, {"reason", warning}});
   if (next.rules.empty())
     log::info("no rules are loaded, so no alert can fire", {{"cure", "set rules.builtin: true"}});
   for (const auto& warning : rule_warnings(next.config, next.rules))
@@ -233,7 +231,7 @@ Task<void> Configuration::renew_secrets() {
 }
 
 Result<void> Configuration::take_secrets(config::Loaded next, std::shared_ptr<members::Targets> found) {
-  auto notify = notify_options(next.config.alerting, host_name());
+  auto notify = notify_options(next.config);
   if (notify) {
     notify->alert_names = parts_.notifier.alert_names();
     notify->url = url();

@@ -3,8 +3,14 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
+#include <functional>
+#include <map>
+#include <utility>
 
+#include "config/alertmanager_routes.hpp"
+#include "config/target_template.hpp"
 #include "probes/probe.hpp"
 
 namespace qw {
@@ -43,6 +49,20 @@ Result<notify::RelabelRule> relabel_rule(const config::RelabelOptions& options) 
                              .modulus = options.modulus.value_or(1)};
 }
 
+/// Matches the alerts of the `one_node` targets. With each owner's name, every handover would notify.
+std::function<bool(const Labels&)> one_node_alerts(const config::Config& config) {
+  std::map<std::pair<std::string, std::string>, bool> listed;
+  for (const auto& target : config.targets)
+    listed[{target.common.system, target.common.name}] = target.common.one_node;
+  return [listed = std::move(listed), templates = config.templates](const Labels& alert) {
+    const std::string system(alert.get("system")), name(alert.get("target"));
+    if (const auto found = listed.find({system, name}); found != listed.end()) return found->second;
+    return std::ranges::any_of(templates, [&](const config::TargetConfig& entry) {
+      return entry.common.one_node && entry.common.system == system && config::group_named(entry, name);
+    });
+  };
+}
+
 }  // namespace
 
 Result<notify::Options> notify_options(const config::AlertingOptions& alerting, const std::string& instance) {
@@ -51,7 +71,7 @@ Result<notify::Options> notify_options(const config::AlertingOptions& alerting, 
   made.resend = alerting.resend_interval;
   made.group_label = alerting.group_label;
   made.watchdog = alerting.watchdog;
-  for (const auto& [name, value] : alerting.external_labels) made.external_labels.set(name, value);
+  if (alerting.watchdog_needs_route) made.is_unrouted = config::is_unrouted;
   for (std::size_t i = 0; i < alerting.alertmanagers.size(); ++i) {
     auto to = endpoint(alerting.alertmanagers[i]);
     if (!to)
@@ -70,6 +90,15 @@ Result<notify::Options> notify_options(const config::AlertingOptions& alerting, 
       return std::unexpected(watched.error().within(alerting.prometheus.where + ": alerting.prometheus"));
     made.shadow = std::move(*watched);
   }
+  return made;
+}
+
+Result<notify::Options> notify_options(const config::Config& config) {
+  auto made = notify_options(config.alerting, host_name());
+  if (!made) return made;
+  made->external_labels = config::external_labels_of(config.alerting, config.rules);
+  if (!config.placement.peers.empty() && !config.alerting.external_labels.contains("daemon"))
+    made->is_shared = one_node_alerts(config);
   return made;
 }
 

@@ -146,7 +146,7 @@ class Alerting(unittest.TestCase):
     def test_a_test_alert_takes_the_route_of_its_target(self):
         self.configure(
             "{system: host, name: plain}, {system: host, name: shop, labels: {team: payments}}, {system: host, name: muted}",
-            "alerting:\n  group_label: fault\n  external_labels: {site: east}\n  relabel: [{source_labels: [target], regex: muted, action: drop}]\n",
+            "alerting:\n  external_labels: {site: east}\n  relabel: [{source_labels: [target], regex: muted, action: drop}]\n",
         )
         for target, flags, receiver in (
             ("plain", [], "tickets"),
@@ -203,7 +203,7 @@ class Alerting(unittest.TestCase):
             "",
             "rules:\n  external_url: https://watch.example/\n  overrides:\n"
             "    QuorumwatchReplicationLag: {for: 5m, labels: {severity: critical}}\n    QuorumwatchClockUnproved: {enabled: false}\n"
-            "    QuorumwatchRoundTripSlow: {for: 7m}\nalerting: {group_label: fault}\n",
+            "    QuorumwatchRoundTripSlow: {for: 7m}\n",
         )
         printed = self.command(0, "rules").stdout
         self.write("effective.yml", printed)

@@ -59,7 +59,6 @@ class WorseHarm(unittest.TestCase):
         config = {
             "targets": [target | {"interval": "1s"}],
             "alertmanagers": [self.alertmanager],
-            "alerting": {"group_label": "fault"},
             # Problems that begin within 15 s are one fault.
             "rules": {"overrides": {"QuorumwatchTargetDown": {"for": "20s"}}},
         }

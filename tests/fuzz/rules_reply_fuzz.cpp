@@ -1,10 +1,12 @@
 // Any bytes as what a Prometheus says of its rules and of its Alertmanagers, and as an Alertmanager's list of
-// alerts: no crash, and the same each time.
+// alerts or status: no crash, and the same each time.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
 
+#include "config/alertmanager_routes.hpp"
+#include "daemon/alerting/notify/heartbeat_route.hpp"
 #include "daemon/alerting/notify/prometheus_watch.hpp"
 #include "daemon/alerting/notify/test_alert.hpp"
 
@@ -18,5 +20,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static_cast<void>(qw::notify::read_query_reply(body));
   static_cast<void>(qw::notify::read_receivers(body, {{"alertname", "A"}}));
   static_cast<void>(qw::notify::read_ungrouped(body, {{"alertname", "A"}}, "fault"));
+  static_cast<void>(
+      qw::config::is_unrouted(qw::notify::read_alertmanager_config(body), {{"alertname", "A"}}));
   return 0;
 }

@@ -23,16 +23,19 @@ bool is_heartbeat(const Alert& alert) {
 }
 
 json::object one(const Alert& alert, std::optional<WallTime> their_now, std::optional<WallTime> fires_until) {
-  const auto cut = [&](WallTime time) { return their_now ? std::min(time, *their_now) : time; };
+  // An earlier start would make Alertmanager skip `group_wait`, so it gets no margin.
+  auto start = their_now ? std::min(alert.starts_at, *their_now + kDateResolution) : alert.starts_at;
   json::object out;
   out["annotations"] = object(alert.annotations);
   if (alert.ends_at) {
-    out["endsAt"] = format_time(cut(std::max(*alert.ends_at, alert.starts_at)));
+    auto end = std::max(*alert.ends_at, start);
+    if (their_now) end = std::min(end, *their_now - kClockMargin);
+    start = std::min(start, end);
+    out["endsAt"] = format_time(end);
   } else if (fires_until) {
-    // Not before its start, which may be by a clock of ours that is a little ahead.
-    out["endsAt"] = format_time(std::max(*fires_until, cut(alert.starts_at)));
+    out["endsAt"] = format_time(std::max(*fires_until, start));
   }
-  out["startsAt"] = format_time(cut(alert.starts_at));
+  out["startsAt"] = format_time(start);
   if (!alert.generator_url.empty()) out["generatorURL"] = alert.generator_url;
   out["labels"] = object(alert.labels);
   return out;

@@ -12,11 +12,17 @@ namespace qw::notify {
 /// broken.
 inline constexpr std::string_view kWatchdog = "QuorumwatchWatchdog";
 
-/// The body of POST /api/v2/alerts (Alertmanager's API v2), as Prometheus writes it. `their_now`: what
-/// Alertmanager's clock says, where ours is ahead of it; a time of ours that lies beyond it would be refused
-/// (400) or would keep a resolved alert firing, so it is cut there. `fires_until`: the endsAt of firing
-/// alerts, by Alertmanager's clock. Nothing: they have none, as one by our clock may lie in their past, and
-/// the alert would be taken for resolved. `heartbeat_until` replaces it for alerts that always fire.
+/// An HTTP date has whole seconds.
+inline constexpr Nanoseconds kDateResolution = std::chrono::seconds(1);
+/// Alertmanager takes an alert whose end lies in its future for a firing one, even by a millisecond. An end
+/// therefore stays this far behind its estimated clock.
+inline constexpr Nanoseconds kClockMargin = 2 * kDateResolution;
+
+/// The body of POST /api/v2/alerts, as Prometheus writes it.
+///
+/// `their_now` estimates Alertmanager's clock, and limits the times of the alerts. `fires_until` is the end
+/// of the firing alerts by that clock. Without it they have no end, since one by our clock could resolve
+/// them. `heartbeat_until` replaces it for alerts that always fire.
 std::string alerts_body(std::span<const Alert* const> alerts, std::optional<WallTime> their_now,
                         std::optional<WallTime> fires_until = std::nullopt,
                         std::optional<WallTime> heartbeat_until = std::nullopt);

@@ -23,9 +23,6 @@ using namespace std::chrono_literals;
 constexpr Nanoseconds kFirstBackoff = 250ms;
 constexpr Nanoseconds kLongestBackoff = 2s;
 
-/// An HTTP date has whole seconds.
-constexpr Nanoseconds kDateResolution = 1s;
-
 /// The watchdog expires after this many missed repeats, so that a dead man's switch reacts before pages
 /// expire.
 constexpr int kMissedRepeats = 4;
@@ -34,6 +31,10 @@ constexpr int kMissedRepeats = 4;
 /// or which is too long for it. Whatever else it says may be another matter the next time.
 bool is_about_the_batch(unsigned status) {
   return status == 400 || status == 413 || status == 422;
+}
+
+bool is_success(unsigned status) {
+  return status / 100 == 2;
 }
 
 std::size_t hash_of_sent(const Labels& labels) {
@@ -45,12 +46,14 @@ std::size_t hash_of_sent(const Labels& labels) {
 
 }  // namespace
 
-Alertmanager::Alertmanager(net::Net& net, const Clock& clock, HttpEndpoint endpoint, Outbox::Options options)
+Alertmanager::Alertmanager(net::Net& net, const Clock& clock, HttpEndpoint endpoint, Outbox::Options options,
+                           std::unique_ptr<HeartbeatRoute> heartbeat_route)
     : clock_(clock),
       endpoint_(std::move(endpoint)),
       resend_(options.resend),
       outbox_(std::move(options)),
       client_(net, clock, endpoint_.url.to, endpoint_.tls, net::HttpClient::Options()),
+      heartbeat_route_(std::move(heartbeat_route)),
       random_(static_cast<std::uint32_t>(stable_hash(endpoint_.url.print()))) {
   stats_.alertmanager = endpoint_.url.print();
 }
@@ -76,7 +79,7 @@ void Alertmanager::adopt(Alertmanager& old) {
   const auto url = stats_.alertmanager;
   stats_ = old.stats_;
   stats_.alertmanager = url;
-  ahead_ = old.ahead_;
+  if (heartbeat_route_ && old.heartbeat_route_) heartbeat_route_->adopt(*old.heartbeat_route_);
   date_ = old.date_;
   accepted_until_ = std::exchange(old.accepted_until_, {});
 }
@@ -86,7 +89,18 @@ bool Alertmanager::has_accepted(const Labels& labels) const {
   return found != accepted_until_.end() && clock_.steady() < found->second;
 }
 
-void Alertmanager::note_accepted(const Batch& batch, SteadyTime now) {
+void Alertmanager::acknowledge(const Batch& batch) {
+  outbox_.acknowledge(batch, clock_.steady());
+  stats_.last_success = clock_.wall();
+  if (!std::exchange(last_reason_, "").empty())
+    log::info("alert delivery has recovered", {{"alertmanager", stats_.alertmanager}});
+}
+
+void Alertmanager::note_accepted(const Batch& batch, const net::HttpReply& reply) {
+  acknowledge(batch);
+  stats_.sent += batch.size();
+  stats_.latency = reply.received - reply.sent;
+  const auto now = clock_.steady();
   for (const auto& alert : batch)
     accepted_until_[hash_of_sent(alert->labels)] = alert->ends_at ? now : now + kAlertLifetime;
   if (now < next_pruning_) return;
@@ -108,7 +122,7 @@ Task<void> Alertmanager::run() {
     auto batch = outbox_.due(clock_.steady());
     SteadyTime next = outbox_.next_due().value_or(SteadyTime::max());
     if (!batch.empty()) {
-      const bool delivered = co_await deliver(std::move(batch));
+      const bool delivered = co_await deliver_due(std::move(batch));
       backoff_ = delivered ? Nanoseconds{} : doubled(backoff_, kFirstBackoff, kLongestBackoff);
       if (delivered) continue;
       next = clock_.steady() +
@@ -125,17 +139,58 @@ Task<void> Alertmanager::run() {
   }
 }
 
-/// Sends the batch; where it is refused, its halves, until what is at fault stands alone. Alertmanager stores
-/// the good ones of a refused batch too, so that some are told twice, which changes nothing.
+/// The heartbeat goes last, so that the search for its route delays no other alert of the batch.
+Task<bool> Alertmanager::deliver_due(Batch batch) {
+  Batch heartbeat, others;
+  for (auto& alert : batch) {
+    const bool needs_route = heartbeat_route_ && alert->labels == heartbeat_route_->labels();
+    (needs_route ? heartbeat : others).push_back(std::move(alert));
+  }
+  if (!others.empty()) {
+    const bool is_delivered = co_await deliver(std::move(others));
+    if (!is_delivered) co_return false;
+  }
+  if (heartbeat.empty()) co_return true;
+  const bool is_delivered = co_await deliver_heartbeat(std::move(heartbeat));
+  co_return is_delivered;
+}
+
+/// The first request keeps an Alertmanager that is down from passing for one with unknown routes. It also
+/// tests the connection while the heartbeat is withheld.
+Task<bool> Alertmanager::deliver_heartbeat(Batch heartbeat) {
+  const bool is_working = co_await accepts_requests();
+  if (!is_working) co_return false;
+  co_await heartbeat_route_->refresh();
+  if (heartbeat_route_->is_missing()) {
+    acknowledge(heartbeat);
+    co_return true;
+  }
+  const bool is_delivered = co_await deliver(std::move(heartbeat));
+  co_return is_delivered;
+}
+
+/// Sends the batch, and bisects it if it is rejected. Alertmanager stores the valid alerts of a rejected
+/// batch too, so some arrive twice, which changes nothing.
 Task<bool> Alertmanager::deliver(Batch batch) {
   std::deque<Batch> parts;
   parts.push_back(std::move(batch));
+  bool is_working = false;
   while (!parts.empty()) {
     const Batch part = std::move(parts.front());
     parts.pop_front();
-    const auto outcome = co_await post(part);
-    if (outcome == Outcome::failed) co_return false;
-    if (outcome == Outcome::taken || part.size() == 1) continue;
+    const auto reply = co_await post(part);
+    if (!reply) co_return false;
+    if (is_success(reply->status)) {
+      note_accepted(part, *reply);
+      continue;
+    }
+    // A proxy can reject every request with the same status, and then no alert is at fault.
+    if (!is_working) is_working = co_await accepts_requests();
+    if (!is_working) co_return false;
+    if (part.size() == 1) {
+      note_rejected(part.front(), *reply);
+      continue;
+    }
     const auto middle = part.begin() + static_cast<std::ptrdiff_t>(part.size() / 2);
     parts.emplace_front(middle, part.end());
     parts.emplace_front(part.begin(), middle);
@@ -143,68 +198,61 @@ Task<bool> Alertmanager::deliver(Batch batch) {
   co_return true;
 }
 
-Task<Alertmanager::Outcome> Alertmanager::post(Batch batch) {
+/// Posts an empty list, which a working Alertmanager always accepts.
+Task<bool> Alertmanager::accepts_requests() {
+  const auto reply = co_await post({});
+  if (reply && !is_success(reply->status)) note_failure(*reply);
+  co_return reply&& is_success(reply->status);
+}
+
+/// Returns the reply if it accepts or rejects the batch, and otherwise counts a failure.
+Task<std::optional<net::HttpReply>> Alertmanager::post(Batch batch) {
+  outbox_.begin(batch);
+  const auto assumed = their_now().value_or(clock_.wall());
+  const auto clock_offset = assumed.time_since_epoch() - clock_.steady().time_since_epoch();
+  auto reply = co_await exchange(batch, assumed);
+  // With wrong times, Alertmanager may have accepted a resolution as a firing alert, or the reverse.
+  if (const auto learned = their_now(); reply && learned && !batch.empty()) {
+    const auto error = learned->time_since_epoch() - clock_.steady().time_since_epoch() - clock_offset;
+    if (std::chrono::abs(error) > kClockMargin) reply = co_await exchange(batch, *learned);
+  }
+  if (!reply) {
+    const auto kind = reply.error().kind();
+    note_failure(reply.error().message(), kind == ErrorKind::timeout || kind == ErrorKind::unreachable);
+    co_return std::nullopt;
+  }
+  if (is_success(reply->status) || is_about_the_batch(reply->status)) co_return std::move(*reply);
+  note_failure(*reply);
+  co_return std::nullopt;
+}
+
+Task<Result<net::HttpReply>> Alertmanager::exchange(Batch batch, WallTime assumed_now) {
   std::vector<const Alert*> alerts;
   for (const auto& alert : batch) alerts.push_back(alert.get());
   net::HttpRequest request("POST", endpoint_.url.path + "/api/v2/alerts");
   request.body =
-      alerts_body(alerts, their_now(), fires_until(kAlertLifetime), fires_until(kMissedRepeats * resend_));
+      alerts_body(alerts, assumed_now, fires_until(kAlertLifetime), fires_until(kMissedRepeats * resend_));
   request.headers = endpoint_.headers();
   request.headers.emplace_back("Content-Type", "application/json");
-  const auto began = clock_.steady();
-  outbox_.begin(batch);
-  auto reply = co_await client_.exchange(std::move(request), began + endpoint_.timeout);
-  if (!reply) {
-    const auto kind = reply.error().kind();
-    note_failure(reply.error().message(), kind == ErrorKind::timeout || kind == ErrorKind::unreachable);
-    co_return Outcome::failed;
-  }
-  const auto believed = ahead_;
-  learn_clock(*reply);
-  const auto outcome = judge(*reply, batch, began);
-  // It may have been refused for our clock, which was set meanwhile: the next try knows better.
-  if (outcome == Outcome::refused && batch.size() == 1 && ahead_ - believed > kDateResolution)
-    co_return Outcome::failed;
-  if (outcome == Outcome::refused && batch.size() == 1) give_up(batch.front(), *reply);
-  co_return outcome;
-}
-
-Alertmanager::Outcome Alertmanager::judge(const net::HttpReply& reply, const Batch& batch, SteadyTime began) {
-  if (reply.status / 100 == 2) {
-    const auto now = clock_.steady();
-    outbox_.acknowledge(batch, now);
-    note_accepted(batch, now);
-    stats_.sent += batch.size();
-    stats_.last_success = clock_.wall();
-    stats_.latency = now - began;
-    if (!std::exchange(last_reason_, "").empty())
-      log::info("alert delivery has recovered", {{"alertmanager", stats_.alertmanager}});
-    return Outcome::taken;
-  }
-  if (is_about_the_batch(reply.status)) return Outcome::refused;
-  note_failure(fmt::format("responded with status {}: {}", reply.status, sanitize(reply.body)));
-  return Outcome::failed;
-}
-
-/// Ours is ahead for certain when its reading before the request is later than any instant that the date can
-/// mean.
-void Alertmanager::learn_clock(const net::HttpReply& reply) {
-  const auto date = parse_http_date(reply.date);
-  if (!date) return;
-  date_ = {.said = *date, .received = reply.received};
-  ahead_ = std::max(Nanoseconds{}, reply.wall_sent - (*date + kDateResolution));
+  auto reply = co_await client_.exchange(std::move(request), clock_.steady() + endpoint_.timeout);
+  if (!reply) co_return reply;
+  if (const auto date = parse_http_date(reply->date)) date_ = {.said = *date, .received = reply->received};
+  co_return reply;
 }
 
 std::optional<WallTime> Alertmanager::their_now() const {
-  if (ahead_ == Nanoseconds{}) return std::nullopt;
-  // The date's own second is taken off too: rather a little early than refused.
-  return clock_.wall() - ahead_ - kDateResolution;
+  if (!date_) return std::nullopt;
+  return date_->said + (clock_.steady() - date_->received);
 }
 
 /// So that a `resolve_timeout` that is shorter than our repetition ends nothing.
 std::optional<WallTime> Alertmanager::fires_until(Nanoseconds lifetime) const {
-  if (!date_) return std::nullopt;
-  return date_->said + (clock_.steady() - date_->received) + lifetime;
+  return their_now().transform([lifetime](WallTime now) { return now + lifetime; });
+}
+
+void Alertmanager::note_failure(const net::HttpReply& reply) {
+  note_failure(fmt::format("responded with status {}: {}", reply.status, sanitize(reply.body)),
+               /*is_unreachable=*/false);
 }
 
 /// One line a change of reason, not one a try.
@@ -216,9 +264,9 @@ void Alertmanager::note_failure(const std::string& reason, bool is_unreachable) 
   log::warning("alerts cannot be delivered", {{"alertmanager", stats_.alertmanager}, {"reason", reason}});
 }
 
-void Alertmanager::give_up(const AlertPtr& alert, const net::HttpReply& reply) {
-  outbox_.refuse(alert);
-  ++stats_.dropped;
+void Alertmanager::note_rejected(const AlertPtr& alert, const net::HttpReply& reply) {
+  ++stats_.errors;
+  if (!outbox_.reject(alert, clock_.steady())) return;
   log::error("Alertmanager rejected an alert", {{"alertmanager", stats_.alertmanager},
                                                 {"alertname", std::string(alert->labels.get("alertname"))},
                                                 {"status", fmt::to_string(reply.status)},

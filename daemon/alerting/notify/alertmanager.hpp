@@ -1,11 +1,13 @@
 #pragma once
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <random>
 #include <string>
 #include <unordered_map>
 #include <vector>
 
+#include "daemon/alerting/notify/heartbeat_route.hpp"
 #include "daemon/alerting/notify/http_endpoint.hpp"
 #include "daemon/alerting/notify/outbox.hpp"
 #include "daemon/core/async/condition_variable.hpp"
@@ -16,7 +18,9 @@ namespace qw::notify {
 /// nothing here.
 class Alertmanager {
  public:
-  Alertmanager(net::Net& net, const Clock& clock, HttpEndpoint endpoint, Outbox::Options options);
+  /// With `heartbeat_route`, the heartbeat is withheld while that route is missing.
+  Alertmanager(net::Net& net, const Clock& clock, HttpEndpoint endpoint, Outbox::Options options,
+               std::unique_ptr<HeartbeatRoute> heartbeat_route);
   Alertmanager(const Alertmanager&) = delete;
   Alertmanager& operator=(const Alertmanager&) = delete;
 
@@ -35,18 +39,24 @@ class Alertmanager {
   /// Whether Alertmanager acknowledged this alert as firing, and it has neither ended nor expired there.
   bool has_accepted(const Labels& labels) const;
   bool is_failing() const { return outbox_.is_failing(); }
+  bool rejects_alerts() const { return outbox_.has_rejected(); }
+  bool withholds_heartbeat() const { return heartbeat_route_ && heartbeat_route_->is_missing(); }
 
  private:
   using Batch = std::vector<AlertPtr>;
-  enum class Outcome : std::uint8_t { taken, refused, failed };
+  Task<bool> deliver_due(Batch batch);
+  Task<bool> deliver_heartbeat(Batch heartbeat);
   Task<bool> deliver(Batch batch);
-  Task<Outcome> post(Batch batch);
-  Outcome judge(const net::HttpReply& reply, const Batch& batch, SteadyTime began);
+  Task<bool> accepts_requests();
+  Task<std::optional<net::HttpReply>> post(Batch batch);
+  Task<Result<net::HttpReply>> exchange(Batch batch, WallTime assumed_now);
   void take_up();
-  void note_accepted(const Batch& batch, SteadyTime now);
-  void learn_clock(const net::HttpReply& reply);
-  void note_failure(const std::string& reason, bool is_unreachable = false);
-  void give_up(const AlertPtr& alert, const net::HttpReply& reply);
+  void acknowledge(const Batch& batch);
+  void note_accepted(const Batch& batch, const net::HttpReply& reply);
+  void note_rejected(const AlertPtr& alert, const net::HttpReply& reply);
+  void note_failure(const net::HttpReply& reply);
+  void note_failure(const std::string& reason, bool is_unreachable);
+  /// By the last Date header, so it is up to a second behind Alertmanager's clock.
   std::optional<WallTime> their_now() const;
   std::optional<WallTime> fires_until(Nanoseconds lifetime) const;
 
@@ -57,10 +67,10 @@ class Alertmanager {
   AlertsPtr next_;  ///< to be taken up; null: nothing
   bool waits_ = false;
   net::HttpClient client_;
+  std::unique_ptr<HeartbeatRoute> heartbeat_route_;
   async::ConditionVariable changed_;  ///< the outbox has something new
   std::minstd_rand random_;
   Nanoseconds backoff_{};  ///< the longest pause before the next attempt
-  Nanoseconds ahead_{};    ///< by how much our wall clock is provably ahead of theirs; 0: it is not
   struct Date {
     WallTime said;
     SteadyTime received;

@@ -38,8 +38,7 @@ constexpr std::array kFaultKinds{
               .condition = FaultCondition::redis,
               .summary = kSplitBrainSummary},
     FaultKind{.harm = "split brain",
-              .alerts = "SplitBrain SplitBrainAcrossDaemons GroupSplit MetadataSplit UnfencedTakeover "
-                        "DivergedWrites",
+              .alerts = "SplitBrain SplitBrainAcrossDaemons UnfencedTakeover DivergedWrites",
               .summary = kSplitBrainSummary},
     FaultKind{.harm = "lost or inconsistent data",
               .alerts = "ClusterReset ClusterIdentitySplit EpochRegression MemberDiverged",
@@ -51,7 +50,7 @@ constexpr std::array kFaultKinds{
               .summary = "Redis Sentinel cannot perform a failover."},
     // Each daemon can observe a different symptom.
     FaultKind{.harm = "outage",
-              .alerts = "QuorumLost NoMajority NoLeader IsolatedLeader TargetDown WritesFailing ReadsFailing "
+              .alerts = "QuorumLost NoLeader IsolatedLeader TargetDown WritesFailing ReadsFailing "
                         "CommitsHang AlarmActive LocksUnavailable",
               .condition = FaultCondition::whole_cluster,
               .summary = "The cluster fails to serve requests, or quorumwatch cannot probe it."},

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "daemon/alerting/notify/fault_label.hpp"
+#include "daemon/core/base/name_some.hpp"
 
 namespace qw::notify {
 namespace {
@@ -29,10 +30,9 @@ Outbox::Options Options::outbox() const {
 }
 
 AlertPtr Options::as_sent(const AlertPtr& alert) const {
-  if (external_labels.empty() && relabel.empty() && group_label.empty()) return alert;
   auto made = *alert;
   if (!dress(made.labels)) return nullptr;
-  if (!group_label.empty()) share_summary(made.labels, made.annotations);
+  share_summary(made.labels, made.annotations);
   return std::make_shared<const Alert>(std::move(made));
 }
 
@@ -52,10 +52,9 @@ AlertPtr Options::watchdog_alert(WallTime started) const {
 
 bool Options::dress(Labels& labels) const {
   for (const auto& [name, value] : external_labels) {
+    if (name == "daemon" && is_shared && is_shared(labels)) continue;
     if (labels.get(name).empty()) labels.set(name, value);
   }
-  if (group_label.empty()) return notify::relabel(relabel, labels) && !labels.empty();
-
   // Relabelling may change the fault, or remove the labels that name its subject.
   labels.set(group_label, fault_of(labels).name());
   auto before = labels;
@@ -77,11 +76,13 @@ struct Notifier::Generation {
   async::TaskGroup tasks;
 };
 
-Notifier::Notifier(net::Net& net, const Clock& clock, async::TaskGroup::OnBug on_bug, BacklogChecks backlog)
+Notifier::Notifier(net::Net& net, const Clock& clock, async::TaskGroup::OnBug on_bug, BacklogChecks backlog,
+                   async::WorkerPool* pool)
     : net_(net),
       clock_(clock),
       on_bug_(std::move(on_bug)),
       backlog_(std::move(backlog)),
+      pool_(pool),
       started_(clock.wall()) {}
 
 Notifier::~Notifier() = default;
@@ -90,8 +91,17 @@ void Notifier::configure(Options options) {
   auto next = std::make_unique<Generation>(net_, on_bug_);
   auto outbox = options.outbox();
   outbox.backlog = backlog_;
+  const auto heartbeat = options.watchdog_alert(started_);
   for (const auto& endpoint : options.alertmanagers) {
-    next->alertmanagers.push_back(std::make_unique<Alertmanager>(net_, clock_, endpoint, outbox));
+    std::unique_ptr<HeartbeatRoute> route;
+    if (heartbeat && options.is_unrouted) {
+      route = std::make_unique<HeartbeatRoute>(
+          net_, clock_, endpoint,
+          HeartbeatRoute::Options{
+              .labels = heartbeat->labels, .is_unrouted = options.is_unrouted, .pool = pool_});
+    }
+    next->alertmanagers.push_back(
+        std::make_unique<Alertmanager>(net_, clock_, endpoint, outbox, std::move(route)));
     next->silences.push_back(std::make_unique<SilenceWatch>(net_, clock_, endpoint));
     if (!now_) continue;
     for (std::size_t i = 0; i < now_->alertmanagers.size(); ++i) {
@@ -158,7 +168,22 @@ std::string_view Notifier::delivery_note() const {
   if (is_failing()) return "This daemon notifies nobody: requests to all its Alertmanagers are failing.";
   if (options_.alert_names && options_.alert_names->empty())
     return "This daemon notifies nobody: no alerting rules are loaded.";
+  if (std::ranges::any_of(now_->alertmanagers, &Alertmanager::rejects_alerts))
+    return "An Alertmanager rejects alerts of this daemon. The daemon's log names them and the reason.";
   return silent() ? "This daemon is in shadow mode, and leaves notifications to Prometheus." : "";
+}
+
+std::string Notifier::heartbeat_note() const {
+  if (!now_) return "";
+  std::vector<std::string> urls;
+  for (const auto& alertmanager : now_->alertmanagers) {
+    if (alertmanager->withholds_heartbeat()) urls.push_back(alertmanager->url().print());
+  }
+  if (urls.empty()) return "";
+  return fmt::format(
+      "The heartbeat {} is withheld from {}, where no route matches it. Route it to a dead man's switch, "
+      "which pages you if this daemon stops, or set alerting.watchdog to false.",
+      kWatchdog, name_some(urls));
 }
 
 void Notifier::send() {

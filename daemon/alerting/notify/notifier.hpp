@@ -1,4 +1,5 @@
 #pragma once
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,11 +17,15 @@ namespace qw::notify {
 struct Options {
   Options() = default;
   std::vector<HttpEndpoint> alertmanagers;
-  Labels external_labels;   ///< added where an alert has no such label
-  std::string group_label;  ///< the name of the label that names the fault (fault_label.hpp); may be empty
+  Labels external_labels;  ///< added where an alert has no such label
+  /// Whether the alert gets no external label `daemon`, because the daemons pass it on. May be null.
+  std::function<bool(const Labels&)> is_shared;
+  std::string group_label = "fault";  ///< the name of the label that names the fault (fault_label.hpp)
   std::vector<RelabelRule> relabel;
   Nanoseconds resend = std::chrono::seconds(30);
   bool watchdog = true;
+  /// If it is set, the watchdog is withheld from each Alertmanager that has no route for it.
+  RouteTest is_unrouted;
   std::string instance;  ///< the watchdog's label, so that two daemons have two of them
   std::string url;       ///< of the daemon's pages, without a slash at its end; empty: not known
   /// `mode: shadow`: who is left to speak while it evaluates. Nothing: we always speak.
@@ -39,7 +44,8 @@ struct Options {
 /// Tells every Alertmanager what fires and what has ended, each on its own.
 class Notifier {
  public:
-  Notifier(net::Net& net, const Clock& clock, async::TaskGroup::OnBug on_bug, BacklogChecks backlog = {});
+  Notifier(net::Net& net, const Clock& clock, async::TaskGroup::OnBug on_bug, BacklogChecks backlog = {},
+           async::WorkerPool* pool = nullptr);
   ~Notifier();
   Notifier(const Notifier&) = delete;
   Notifier& operator=(const Notifier&) = delete;
@@ -62,8 +68,10 @@ class Notifier {
   bool is_dropped(const Labels& labels) const;
   /// What became of this firing alert, such as "accepted by Alertmanager". The text is a literal.
   std::string_view delivery_of(const Labels& labels) const;
-  /// Why this daemon notifies nobody; empty if it can deliver alerts. The text is a literal.
+  /// Why this daemon does not deliver its alerts, or some of them; empty if it does. The text is a literal.
   std::string_view delivery_note() const;
+  /// Names the Alertmanagers from which the watchdog is withheld; empty if there are none.
+  std::string heartbeat_note() const;
   /// Whether a Prometheus speaks for us now.
   bool silent() const;
   /// Whether the last request to every Alertmanager failed.
@@ -77,6 +85,7 @@ class Notifier {
   const Clock& clock_;
   async::TaskGroup::OnBug on_bug_;
   BacklogChecks backlog_;
+  async::WorkerPool* pool_;
   WallTime started_;
   double start_time_ = 0;
   Options options_;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <functional>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 namespace qw::notify {
@@ -142,8 +143,6 @@ void Outbox::take_over(Entry& entry, const AlertPtr& alert, SteadyTime now) {
   if (!same && has_urgent_text(*alert, *entry.alert) && !entry.is_settling) entry.due = now;
   if (!same) entry.alert = alert;
   entry.has_unsent_text = entry.has_unsent_text || !same;
-  // What was refused may be taken in its new form, but a form that changes all the time must not be a flood.
-  if (!same && std::exchange(entry.refused, false)) entry.due = now + options_.resend;
   if (same_state) return;
   entry.is_settling = entry.is_postponement_final = false;
   entry.postponed_until.reset();
@@ -176,7 +175,11 @@ bool Outbox::make_room(std::optional<Ended>& ended) {
 bool Outbox::is_waiting(const Entry& entry) const {
   // QuorumwatchNotificationsFail fires while an alert is waiting, so it must not wait for itself.
   if (entry.is_settling && !is_failing_) return false;
-  return !entry.refused && !entry.is_over && entry.said != state(*entry.alert);
+  if (!wants_sending(entry)) return false;
+  if (entry.said != state(*entry.alert)) return true;
+  // Alertmanager expires a firing alert whose resends fail.
+  return fires(entry) && (entry.rejected != Said::nothing ||
+                          (is_failing_ && entry.alert->labels.get("alertname") != options_.never_held));
 }
 
 bool Outbox::is_held(const Entry& entry) const {
@@ -189,7 +192,7 @@ bool Outbox::is_repeated(const Entry& entry) const {
 }
 
 bool Outbox::wants_sending(const Entry& entry) const {
-  if (entry.refused || entry.is_over) return false;
+  if (entry.is_over) return false;
   if (fires(entry)) return !is_held(entry);
   if (entry.said == Said::ended) return is_repeated(entry);
   return !is_held(entry) || entry.said != Said::nothing;
@@ -199,7 +202,7 @@ bool Outbox::wants_sending(const Entry& entry) const {
 bool Outbox::is_done(const Entry& entry, SteadyTime now) const {
   if (entry.listed || fires(entry)) return false;
   if (entry.said == Said::ended) return !is_repeated(entry);
-  return entry.refused || now - entry.since > options_.keep_ended;
+  return now - entry.since > options_.keep_ended;
 }
 
 void Outbox::note_time(SteadyTime now) {
@@ -217,8 +220,9 @@ std::vector<AlertPtr> Outbox::due(SteadyTime now) const {
   }
   const auto count = std::min(ready.size(), options_.batch);
   const auto middle = ready.begin() + static_cast<std::ptrdiff_t>(count);
-  std::ranges::partial_sort(ready, middle, {},
-                            [](const Entry* entry) { return std::pair(entry->due, entry->number); });
+  std::ranges::partial_sort(ready, middle, {}, [](const Entry* entry) {
+    return std::tuple(entry->rejected != Said::nothing, entry->due, entry->number);
+  });
   std::vector<AlertPtr> out;
   for (std::size_t i = 0; i < count; ++i) out.push_back(ready[i]->alert);
   return out;
@@ -249,6 +253,8 @@ void Outbox::acknowledge(const std::vector<AlertPtr>& alerts, SteadyTime now) {
     if (found == entries_.end()) continue;
     auto& entry = found->second;
     entry.said = state(*alert);
+    entry.rejected = Said::nothing;
+    entry.was_accepted = !alert->ends_at;
     entry.is_settling = false;
     entry.fires_until = std::min(entry.fires_until, now + options_.resend);
     entry.has_unsent_text = entry.alert != alert;
@@ -278,7 +284,7 @@ void Outbox::check_backlog(SteadyTime now) {
     const auto& labels = entry.alert->labels;
     if (entry.since >= reconnected || labels.get("alertname") == options_.never_held) continue;
     if (options_.backlog.is_about_data(labels)) {
-      if (!is_held(entry) && !entry.refused) entry.fires_until = now + options_.keep_ended;
+      if (!is_held(entry) && entry.rejected == Said::nothing) entry.fires_until = now + options_.keep_ended;
       continue;
     }
     postpone(entry, *cut_off_ + options_.settling, now);
@@ -308,9 +314,28 @@ void Outbox::note_failure(SteadyTime now, bool is_unreachable) {
   }
 }
 
-void Outbox::refuse(const AlertPtr& alert) {
+bool Outbox::reject(const AlertPtr& alert, SteadyTime now) {
   const auto found = entries_.find(alert);
-  if (found != entries_.end() && fires(found->second) == !alert->ends_at) found->second.refused = true;
+  if (found == entries_.end() || state(*found->second.alert) != state(*alert)) return false;
+  auto& entry = found->second;
+  const auto before = std::exchange(entry.rejected, state(*alert));
+  entry.due = now + options_.resend;
+  entry.is_settling = false;
+  entry.fires_until = SteadyTime::min();
+  const bool was_invalid = before == Said::firing && !entry.was_accepted;
+  if (!fires(entry) && (was_invalid || now - entry.since > kAlertLifetime)) {
+    entry.said = Said::ended;
+    entry.rejected = Said::nothing;
+    entry.due = SteadyTime::max();
+    ++left_out_;
+  }
+  return before == Said::nothing;
+}
+
+bool Outbox::has_rejected() const {
+  return std::ranges::any_of(entries_, [this](const auto& pair) {
+    return pair.second.rejected != Said::nothing && is_waiting(pair.second);
+  });
 }
 
 std::size_t Outbox::waiting() const {

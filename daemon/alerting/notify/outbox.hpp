@@ -70,7 +70,7 @@ class Outbox {
   /// until the rules have had time to withdraw them.
   void note_time(SteadyTime now);
   /// What should go out now, the longest waiting first; empty: nothing. The same alerts come again until they
-  /// are acknowledged or refused.
+  /// are acknowledged or rejected. Rejected alerts come last.
   std::vector<AlertPtr> due(SteadyTime now) const;
   /// When due() will have something; nothing: only after the next update.
   std::optional<SteadyTime> next_due() const;
@@ -83,10 +83,13 @@ class Outbox {
   /// After the first successful request, no failure extends that wait.
   void note_failure(SteadyTime now, bool is_unreachable = false);
   bool is_failing() const { return is_failing_; }
-  /// Alertmanager will never take this one as it is; it is not sent again until it changes.
-  void refuse(const AlertPtr& alert);
+  /// Alertmanager works, but has rejected this alert. It is sent again after `resend`, and a resolution is
+  /// dropped once Alertmanager cannot have the firing alert. Returns whether this is its first rejection.
+  bool reject(const AlertPtr& alert, SteadyTime now);
+  bool has_rejected() const;
 
-  std::size_t waiting() const;  ///< alerts with something that was not acknowledged yet
+  /// Alerts whose state or last resend is not acknowledged. A failed resend of the heartbeat does not count.
+  std::size_t waiting() const;
   std::size_t size() const { return entries_.size(); }
   std::uint64_t left_out() const { return left_out_; }
 
@@ -95,20 +98,21 @@ class Outbox {
   enum class Said : std::uint8_t { nothing, firing, ended, unsure };
   struct Entry {
     AlertPtr alert;
-    Said said = Said::nothing;  ///< what was acknowledged last
-    bool refused = false;
-    bool is_settling = false;  ///< it fires, and was postponed by note_failure()
-    bool listed = false;       ///< by the last update
-    SteadyTime due;            ///< since when it waits, or when it will be said again
-    SteadyTime since;          ///< when it came to its present state
-    std::uint64_t number = 0;  ///< in order of arrival
+    Said said = Said::nothing;      ///< what was acknowledged last
+    Said rejected = Said::nothing;  ///< what was rejected last, since the last acknowledgement
+    bool is_settling = false;       ///< it fires, and was postponed by note_failure()
+    bool listed = false;            ///< by the last update
+    SteadyTime due;                 ///< since when it waits, or when it will be said again
+    SteadyTime since;               ///< when it came to its present state
+    std::uint64_t number = 0;       ///< in order of arrival
     /// Alertmanager notifies nobody of an alert that arrives resolved, so the end of this one is sent no
     /// sooner.
     SteadyTime fires_until = SteadyTime::min();
     std::optional<SteadyTime> postponed_until = std::nullopt;
     bool is_postponement_final = false;  ///< further failures do not extend it
     bool has_unsent_text = false;
-    bool is_over = false;  ///< it was postponed, and its problem has ended since
+    bool was_accepted = false;  ///< as firing, and no resolution was acknowledged since
+    bool is_over = false;       ///< it was postponed, and its problem has ended since
   };
   /// Alerts by their labels.
   struct SameLabels {

@@ -8,6 +8,7 @@
 #include <cmath>
 
 #include "daemon/alerting/notify/json_parts.hpp"
+#include "daemon/core/base/bounded_json.hpp"
 #include "daemon/core/base/http_date.hpp"
 #include "daemon/core/base/log.hpp"
 #include "daemon/core/base/percent.hpp"
@@ -48,10 +49,9 @@ std::string_view text_of(const json::value* value) {
 }  // namespace
 
 Result<Names> read_rules_reply(std::string_view body, WallTime their_now) {
-  boost::system::error_code error;
-  const auto root = json::parse({body.data(), body.size()}, error);
-  if (error) return fail(ErrorKind::protocol, "the response is not JSON");
-  const auto* data = find(root, "data");
+  const auto root = parse_bounded_json(body);
+  if (!root) return std::unexpected(root.error());
+  const auto* data = find(*root, "data");
   const auto* groups = data ? find(*data, "groups") : nullptr;
   const auto* list = groups ? groups->if_array() : nullptr;
   if (!list) return fail(ErrorKind::protocol, "the response has no data.groups");
@@ -72,10 +72,9 @@ Result<Names> read_rules_reply(std::string_view body, WallTime their_now) {
 }
 
 Result<bool> read_alertmanagers_reply(std::string_view body) {
-  boost::system::error_code error;
-  const auto root = json::parse({body.data(), body.size()}, error);
-  if (error) return fail(ErrorKind::protocol, "the response is not JSON");
-  const auto* data = find(root, "data");
+  const auto root = parse_bounded_json(body);
+  if (!root) return std::unexpected(root.error());
+  const auto* data = find(*root, "data");
   const auto* active = data ? find(*data, "activeAlertmanagers") : nullptr;
   if (!active || !active->is_array())
     return fail(ErrorKind::protocol, "the response has no activeAlertmanagers");
@@ -83,10 +82,9 @@ Result<bool> read_alertmanagers_reply(std::string_view body) {
 }
 
 Result<bool> read_query_reply(std::string_view body) {
-  boost::system::error_code error;
-  const auto root = json::parse({body.data(), body.size()}, error);
-  if (error) return fail(ErrorKind::protocol, "the response is not JSON");
-  const auto* data = find(root, "data");
+  const auto root = parse_bounded_json(body);
+  if (!root) return std::unexpected(root.error());
+  const auto* data = find(*root, "data");
   const auto* result = data ? find(*data, "result") : nullptr;
   if (!result || !result->is_array()) return fail(ErrorKind::protocol, "the response has no data.result");
   return !result->get_array().empty();

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "daemon/alerting/notify/json_parts.hpp"
+#include "daemon/core/base/bounded_json.hpp"
 
 namespace qw::notify {
 namespace {
@@ -28,9 +29,8 @@ Labels labels_of(const json::value* value) {
 }  // namespace
 
 Result<std::set<Labels>> read_silenced(std::string_view body) {
-  boost::system::error_code error;
-  const auto root = json::parse({body.data(), body.size()}, error);
-  const auto* list = error ? nullptr : root.if_array();
+  const auto root = parse_bounded_json(body);
+  const auto* list = root ? root->if_array() : nullptr;
   if (!list) return fail(ErrorKind::protocol, "the response is not a list of alerts");
   std::set<Labels> out;
   for (const auto& alert : *list) {

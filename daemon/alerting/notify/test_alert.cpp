@@ -8,6 +8,7 @@
 
 #include "daemon/alerting/notify/alert_json.hpp"
 #include "daemon/alerting/notify/json_parts.hpp"
+#include "daemon/core/base/bounded_json.hpp"
 #include "daemon/core/base/text.hpp"
 
 namespace qw::notify {
@@ -30,11 +31,10 @@ bool has_exactly(const boost::json::value& alert, const Labels& labels) {
 }  // namespace
 
 std::vector<std::string> read_receivers(std::string_view body, const Labels& labels) {
-  boost::system::error_code error;
-  const auto root = boost::json::parse({body.data(), body.size()}, error);
+  const auto root = parse_bounded_json(body);
   std::vector<std::string> out;
-  if (error || !root.is_array()) return out;
-  for (const auto& alert : root.get_array()) {
+  if (!root || !root->is_array()) return out;
+  for (const auto& alert : root->get_array()) {
     const auto* receivers = find(alert, "receivers");
     if (!receivers || !receivers->is_array() || !has_exactly(alert, labels)) continue;
     for (const auto& receiver : receivers->get_array()) {
@@ -48,12 +48,11 @@ std::vector<std::string> read_receivers(std::string_view body, const Labels& lab
 
 std::optional<std::vector<std::string>> read_ungrouped(std::string_view body, const Labels& labels,
                                                        std::string_view label) {
-  boost::system::error_code error;
-  const auto root = boost::json::parse({body.data(), body.size()}, error);
+  const auto root = parse_bounded_json(body);
   std::optional<std::vector<std::string>> out;
-  if (error || !root.is_array()) return out;
+  if (!root || !root->is_array()) return out;
   const auto is_sent = [&labels](const boost::json::value& alert) { return has_exactly(alert, labels); };
-  for (const auto& group : root.get_array()) {
+  for (const auto& group : root->get_array()) {
     const auto* alerts = find(group, "alerts");
     if (!alerts || !alerts->is_array() || std::ranges::none_of(alerts->get_array(), is_sent)) continue;
     if (!out) out.emplace();

@@ -64,9 +64,7 @@ std::string incident_paragraph(wire::JsonReader& incident, std::string_view url,
     if (!text.empty()) out += wrap_lines(fmt::format("  {:<12}", label), text, kIndent, kScreenColumns);
   };
   if (!is_brief) add("Problem:", printable_field(incident, "description"));
-  // A daemon up to 0.4.0 sends only the duration of the whole incident.
-  const auto total = incident.plain("duration_seconds");
-  const auto own = incident.maybe_plain("headline_duration_seconds").value_or(total);
+  const auto own = incident.plain("headline_duration_seconds");
   const auto duration =
       fmt::format("{} ({})", words::duration(static_cast<double>(own)), alerting_state(incident));
   add("Targets:", name_some(incident.names("targets")));
@@ -225,6 +223,8 @@ Result<StatusScreen> status_screen(std::string_view body, std::string_view url, 
   auto recent = health.list("recent");
   text += recent_event_lines(recent, is_brief ? 1 : recent.size());
   text += unmeasured_signal_lines(targets);
+  if (const auto note = printable_field(health, "heartbeat_note"); !note.empty())
+    text += "\n" + paragraph(note);
   if (is_brief) text += omitted_targets(std::span(targets).subspan(kTargetsInBrief));
   return health.finish(StatusScreen{.state = state, .text = std::move(text)});
 }

@@ -18,13 +18,12 @@ namespace {
 
 using Receivers = Result<notify::TestRoute>;
 
-/// The labels that an alert of this target has before relabelling. Later sources take precedence.
+/// The labels that an alert of this target has before the external labels and relabelling. Later sources take
+/// precedence.
 Labels test_alert_labels(const Flags& flags, const config::Config& config,
                          const config::TargetCommon& target) {
   Labels labels;
-  for (const auto* source : {&config.alerting.external_labels, &config.rules.scrape_labels}) {
-    for (const auto& [name, value] : *source) labels.set(name, value);
-  }
+  for (const auto& [name, value] : config.rules.scrape_labels) labels.set(name, value);
   for (const auto& [name, value] : target.labels) labels.set(name, value);
   labels.set("system", target.system);
   labels.set("target", target.name);
@@ -87,7 +86,7 @@ int test_alert_command(const Flags& flags, std::ostream& out, std::ostream& err)
     return refuse("test-alert needs a --config.file that lists `alertmanagers`");
   const auto target = only_target(config, flags.target, err);
   if (!target) return refuse(target.error().message());
-  const auto options = notify_options(config.alerting, host_name());
+  const auto options = notify_options(config);
   if (!options) return refuse(options.error().message());
 
   const SystemClock clock;

@@ -54,7 +54,8 @@ void DeliveryWatch::look(Known& known, const Delivery& now, WallTime at, std::ve
   const auto& before = known.last;
   const auto& url = now.alertmanager;
   const bool success = now.last_success != before.last_success && now.last_success;
-  if (success) {
+  // Other alerts succeed while Alertmanager keeps rejecting one.
+  if (success && now.waiting == 0) {
     if (known.failing) {
       out.push_back(event_of(url, kTakesNone, Change::ended, Severity::info,
                              "Alertmanager accepts alerts again", at, evidence_of(now)));

@@ -120,9 +120,10 @@ void write_target_health(const TargetVerdict& target, JsonStream& out) {
     }
   });
   const auto up = std::ranges::count(members, std::optional(true), &status::ClusterMember::is_up);
-  out.key("members").value(up +
-                           std::ranges::count(members, std::optional(false), &status::ClusterMember::is_up));
-  out.key("members_up").value(up);
+  const auto probed = up + std::ranges::count(members, std::optional(false), &status::ClusterMember::is_up);
+  // Both are unknown until a member has been probed.
+  out.key("members").value(probed > 0 ? boost::json::value(probed) : boost::json::value());
+  out.key("members_up").value(probed > 0 ? boost::json::value(up) : boost::json::value());
   out.key("refusing_writes").array([&] { write_refusing_replicas(target, out); });
   write_text_or_null(target.round != nullptr ? describe_unlisted_voters(target.round->facts->warnings) : "",
                      out.key("unlisted_voters"));
@@ -235,6 +236,7 @@ net::ServerReply health_reply(const status::View& view, const std::vector<Target
                                                    status::count(incidents.size(), "open incident")));
              });
              write_text_or_null(view.delivery_note, out.key("delivery_note"));
+             write_text_or_null(view.heartbeat_note, out.key("heartbeat_note"));
              out.key("configuration_warnings")
                  .objects(view.configuration_warnings,
                           [](const auto& text, JsonStream& entry) { entry.key("text").text(text); });

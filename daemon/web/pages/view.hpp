@@ -38,7 +38,8 @@ struct View {
   std::shared_ptr<const History> history = nullptr;  ///< null until the first sample
   std::shared_ptr<const Week> week = nullptr;
   journal::OpenIncidents incidents = std::make_shared<const std::vector<journal::IncidentRecord>>();
-  std::string_view delivery_note = {};  ///< a literal that says why this daemon notifies nobody
+  std::string_view delivery_note = {};  ///< a literal that says why alerts are not delivered
+  std::string heartbeat_note = {};      ///< says from which Alertmanagers the watchdog is withheld
   std::string alertmanager_url = {};    ///< of the Alertmanager that responded last
   /// Sentences about files that are not in effect, such as after a failed reload.
   std::vector<std::string> configuration_warnings = {};

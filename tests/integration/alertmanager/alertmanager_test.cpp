@@ -215,17 +215,60 @@ TEST_F(AlertmanagerTest, AClockOfOursThatIsWrongByAnHourChangesNothing) {
   EXPECT_EQ(notifier.stats()[0].dropped, 0U);
 }
 
-TEST_F(AlertmanagerTest, OneAlertThatItRefusesKeepsNoneOfTheOthers) {
+TEST_F(AlertmanagerTest, EveryOutageFiresAndResolvesWhateverTheClockOffset) {
+  alertmanager.start();
+  configure();
+  for (const Nanoseconds offset : {2ms, 5ms, 20ms, 80ms, 900ms, 1500ms, 2500ms, 30'000ms, 600'000ms}) {
+    for (const auto signed_offset : {offset, -offset}) {
+      clock.wrong_by = signed_offset;
+      alerts.clear();
+      fire("A");
+      publish();
+      ASSERT_TRUE(until([&] { return holds({"A"}); })) << signed_offset / 1ms << " ms";
+      alerts[0].ends_at = clock.wall();
+      publish();
+      ASSERT_TRUE(until([&] { return holds({}); })) << signed_offset / 1ms << " ms";
+    }
+  }
+}
+
+TEST_F(AlertmanagerTest, TheFirstRequestAfterARestartResolvesAnAlert) {
+  alertmanager.start();
+  for (const Nanoseconds offset : {20ms, 1500ms, 30'000ms, 600'000ms, -600'000ms}) {
+    clock.wrong_by = offset;
+    configure();
+    alerts.clear();
+    fire("A");
+    publish();
+    // Only the second request has an expiry, which Alertmanager prefers to an end in its future.
+    ASSERT_TRUE(until([&] { return holds({"A"}) && notifier.stats()[0].sent >= 2; }));
+    notifier.configure({});
+    alerts[0].ends_at = clock.wall();
+    publish();
+    configure();
+    ASSERT_TRUE(until([&] { return holds({}); })) << offset / 1ms << " ms";
+    notifier.configure({});
+  }
+}
+
+TEST_F(AlertmanagerTest, ARejectedAlertBlocksNoOtherAndIsReportedUntilItEnds) {
   alertmanager.start();
   configure();
   for (int i = 0; i < 20; ++i) fire("A" + std::to_string(i));
-  fire("Bad", {{"a-b", "a name that this Alertmanager does not take"}});
+  fire("Bad");
+  // With this link, Alertmanager stores no alert of the request.
+  alerts.back().generator_url = "not a URL";
   publish();
   EXPECT_TRUE(until([&] {
     const auto now = active();
-    return now && now->size() >= 20 && notifier.stats()[0].waiting == 0;
+    return now && now->size() == 20 && notifier.stats()[0].errors >= 2;
   }));
-  EXPECT_EQ(notifier.stats()[0].dropped, 1U);
+  EXPECT_EQ(notifier.stats()[0].waiting, 1U);
+  EXPECT_TRUE(notifier.delivery_note().contains("rejects alerts"));
+  alerts.pop_back();
+  publish();
+  EXPECT_TRUE(until([&] { return notifier.stats()[0].dropped == 1; }));
+  EXPECT_EQ(notifier.delivery_note(), "");
 }
 
 }  // namespace

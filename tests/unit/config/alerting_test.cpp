@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "config/config.hpp"
+#include "daemon/core/base/node_name.hpp"
 #include "tests/unit/config/scratch_folder.hpp"
 
 namespace qw::config {
@@ -18,14 +19,27 @@ std::string problems(const std::string& text) {
   return out;
 }
 
-TEST(Alerting, TheGroupLabelIsOffByDefaultAndReplacesNoOtherLabel) {
-  EXPECT_EQ(load("").config.alerting.group_label, "");
-  EXPECT_EQ(load("alerting: {group_label: fault}").config.alerting.group_label, "fault");
-  EXPECT_TRUE(problems("alerting: {group_label: a-b}").contains("expected a label name"));
-  for (const std::string name : {"target", "severity", "worsened", "daemon", "cluster"}) {
-    EXPECT_TRUE(problems("alerting: {external_labels: {cluster: a}, group_label: " + name + "}")
+TEST(Alerting, TheGroupLabelIsFaultAndReplacesNoOtherLabel) {
+  EXPECT_EQ(load("").config.alerting.group_label, "fault");
+  EXPECT_EQ(problems("alerting: {group_label: harm, external_labels: {fault: a}}"), "");
+  EXPECT_TRUE(problems("alerting: {external_labels: {fault: a}}").contains("set alerting.group_label"));
+  for (const std::string name : {"a-b", "''"})
+    EXPECT_TRUE(problems("alerting: {group_label: " + name + "}").contains("expected a label name"));
+  for (const std::string name : {"target", "severity", "worsened", "daemon"}) {
+    EXPECT_TRUE(problems("alerting: {group_label: " + name + "}")
                     .contains("alerts already have the label '" + name + "'"));
   }
+}
+
+TEST(Alerting, TheDaemonLabelNamesTheMachineUnlessItIsSetOrPrometheusNamesTheDaemon) {
+  const auto labels = [](const std::string& text) {
+    const auto config = load(text).config;
+    return external_labels_of(config.alerting, config.rules);
+  };
+  EXPECT_EQ(labels("").get("daemon"), machine_name());
+  EXPECT_EQ(labels("alerting: {external_labels: {daemon: own}}"), (Labels{{"daemon", "own"}}));
+  EXPECT_EQ(labels("alerting: {external_labels: {daemon: ''}}"), Labels());
+  EXPECT_EQ(labels("rules: {scrape_labels: {job: quorumwatch}}"), Labels());
 }
 
 TEST(Alerting, IsReadWithItsDefaults) {

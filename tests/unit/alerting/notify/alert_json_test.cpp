@@ -50,11 +50,16 @@ TEST(AlertJson, NothingLiesInTheFutureOfAnAlertmanagerWhoseClockIsKnown) {
   auto alert = firing();
   alert.ends_at = kNow;
   const auto text = body(alert, kNow - 1h);
-  EXPECT_NE(text.find(R"("startsAt":"2026-11-20T21:24:31.730Z")"), std::string::npos) << text;
-  EXPECT_NE(text.find(R"("endsAt":"2026-11-20T21:24:31.730Z")"), std::string::npos) << text;
+  EXPECT_NE(text.find(R"("startsAt":"2026-11-20T21:24:29.730Z")"), std::string::npos) << text;
+  EXPECT_NE(text.find(R"("endsAt":"2026-11-20T21:24:29.730Z")"), std::string::npos) << text;
 }
 
-TEST(AlertJson, TimesHaveMilliseconds) {}
+TEST(AlertJson, AFiringAlertKeepsAStartThatMayBeAlertmanagersPresent) {
+  auto alert = firing();
+  alert.starts_at = kNow;
+  EXPECT_TRUE(body(alert, kNow - 999ms).contains(R"("startsAt":"2026-11-20T22:24:31.730Z")"));
+  EXPECT_TRUE(body(alert, kNow - 1h).contains(R"("startsAt":"2026-11-20T21:24:32.730Z")"));
+}
 
 }  // namespace
 }  // namespace qw::notify

@@ -70,8 +70,6 @@ TEST(FaultLabel, JoinsOnlyTheBuiltInWarningsOfATarget) {
 
 class GroupLabel : public testing::Test {
  protected:
-  GroupLabel() { options.group_label = "fault"; }
-
   AlertPtr sent(const std::string& name) const {
     Alert alert;
     alert.labels = labels_of_page(name);
@@ -97,11 +95,10 @@ TEST_F(GroupLabel, GivesThePagesOfAFaultOneSummary) {
   EXPECT_EQ(sent("SlotLost")->annotations, (Labels{{"summary", "Summary of SlotLost"}}));
 }
 
-TEST_F(GroupLabel, ChangesNothingUnlessItIsSet) {
-  options.group_label.clear();
-  options.external_labels = {{"daemon", "a"}};
-  EXPECT_EQ(sent("SplitBrain")->labels, labels_of_page("SplitBrain", {{"daemon", "a"}}));
-  EXPECT_EQ(sent("SplitBrain")->annotations, (Labels{{"summary", "Summary of SplitBrain"}}));
+TEST_F(GroupLabel, CanHaveAnotherName) {
+  options.group_label = "harm";
+  EXPECT_EQ(sent("SplitBrain")->labels,
+            labels_of_page("SplitBrain", {{"harm", "postgres orders: split brain"}}));
 }
 
 TEST_F(GroupLabel, KeepsADroppedTargetAndFollowsARelabelledSeverity) {

@@ -134,7 +134,7 @@ TEST_F(NotifierTest, TellsEachAlertmanagerWithExternalLabelsAndRelabelling) {
   notifier.configure(made);
   notifier.publish(alerts({"A", "Secret"}));
   until([&] { return !first.taken.empty() && !second.taken.empty(); });
-  EXPECT_TRUE(first.took(R"("labels":{"alertname":"A","cluster":"c1"})")) << first.taken.front();
+  EXPECT_TRUE(first.took(R"("labels":{"alertname":"A","cluster":"c1","fault":"A"})")) << first.taken.front();
   EXPECT_FALSE(first.took("Secret"));
   EXPECT_FALSE(first.took("endsAt"));
   EXPECT_EQ(first.path, "/am/api/v2/alerts");
@@ -159,12 +159,37 @@ TEST_F(NotifierTest, FindsTheOneAlertThatIsRefused) {
   first.poison = "Poison";
   notifier.configure(options({first.endpoint()}));
   notifier.publish(alerts({"A", "B", "C", "D", "Poison", "E", "F"}));
-  until([&] { return notifier.stats()[0].waiting == 0; });
-  EXPECT_EQ(notifier.stats()[0].sent, 6U);
-  EXPECT_EQ(notifier.stats()[0].dropped, 1U);
+  until([&] { return notifier.stats()[0].sent == 6; });
+  EXPECT_EQ(notifier.stats()[0].waiting, 1U);
+  EXPECT_EQ(notifier.stats()[0].errors, 1U);
   for (const auto* name : {"\"A\"", "\"B\"", "\"C\"", "\"D\"", "\"E\"", "\"F\""})
     EXPECT_TRUE(first.took(name)) << name;
   EXPECT_LE(first.requests, 9U);
+}
+
+TEST_F(NotifierTest, AnAddressThatRejectsEveryRequestIsFailingUntilItIsRepaired) {
+  for (const unsigned status : {400U, 413U, 422U}) {
+    const auto name = "Status" + std::to_string(status);
+    first.script.assign(1000, status);
+    notifier.configure(options({first.endpoint()}));
+    notifier.publish(alerts({name}));
+    until([&] { return notifier.delivery_note().contains("notifies nobody"); });
+    EXPECT_GT(notifier.stats()[0].waiting, 0U);
+    first.script.clear();
+    until([&] { return first.took(name) && notifier.delivery_note().empty(); });
+  }
+  EXPECT_GE(notifier.stats()[0].errors, 3U);
+  EXPECT_EQ(notifier.stats()[0].dropped, 0U);
+}
+
+TEST_F(NotifierTest, TheWatchdogIsSentIfTheRoutesCannotBeRead) {
+  auto made = options({first.endpoint()});
+  made.watchdog = true;
+  made.is_unrouted = [](std::string_view config, const Labels&) { return !config.empty(); };
+  first.script = {200, 403};
+  notifier.configure(made);
+  until([&] { return first.took(kWatchdog); });
+  EXPECT_EQ(notifier.heartbeat_note(), "");
 }
 
 TEST_F(NotifierTest, AClockThatIsAnHourAheadIsFoundOutAndAllowedFor) {
@@ -273,9 +298,12 @@ TEST_F(NotifierTest, ReportsADeliveryOnlyOnceAlertmanagerHasAcceptedTheAlert) {
   EXPECT_EQ(delivery(0), "not yet accepted by Alertmanager");
 
   first.script.clear();
-  until([&] { return notifier.stats()[0].dropped == 1 && delivery(0) == "accepted by Alertmanager"; });
+  until([&] {
+    return notifier.delivery_note().contains("rejects alerts") && delivery(0) == "accepted by Alertmanager";
+  });
   EXPECT_EQ(delivery(1), "not yet accepted by Alertmanager");
-  EXPECT_EQ(notifier.delivery_note(), "");
+  notifier.publish(alerts({"A"}));
+  until([&] { return notifier.delivery_note().empty(); });
 }
 
 TEST_F(NotifierTest, TheWatchdogAlwaysFires) {
@@ -283,7 +311,10 @@ TEST_F(NotifierTest, TheWatchdogAlwaysFires) {
   made.watchdog = true;
   made.instance = "host-1";
   notifier.configure(made);
-  until([&] { return first.took(R"("alertname":"QuorumwatchWatchdog","instance":"host-1")"); });
+  until([&] {
+    return first.took(
+        R"("alertname":"QuorumwatchWatchdog","fault":"quorumwatch: heartbeat","instance":"host-1")");
+  });
 }
 
 TEST_F(NotifierTest, SaysWhoItIs) {

@@ -244,18 +244,45 @@ TEST_F(OutboxOfACutOffDaemon, SendsAnIsolationThatOutlastsTheOutageOfAlertmanage
   EXPECT_EQ(deliver(), "isolated fires");
 }
 
-TEST_F(OutboxTest, WhatIsRefusedIsNotAFlood) {
+TEST_F(OutboxTest, ARejectedAlertWaitsAndIsRetriedAfterTheOthers) {
   update({alert("a"), alert("b")});
-  outbox.refuse(alert("a"));
+  EXPECT_TRUE(outbox.reject(alert("a"), now));
   EXPECT_EQ(deliver(), "b fires");
-  EXPECT_EQ(outbox.waiting(), 0U);
-  update({alert("a", false, "new"), alert("b")});
-  EXPECT_EQ(due(), "") << "another form, but not at once";
+  EXPECT_EQ(outbox.waiting(), 1U);
+  EXPECT_EQ(due(), "");
   now += 30s;
-  EXPECT_EQ(due(), "a fires, b fires");
-  outbox.refuse(alert("a"));
-  update({alert("a", true), alert("b")});
-  EXPECT_EQ(due(), "a ended, b fires") << "another state";
+  ASSERT_EQ(outbox.due(now).size(), 2U);
+  EXPECT_EQ(outbox.due(now).back()->labels, alert("a")->labels);
+  EXPECT_FALSE(outbox.reject(alert("a"), now)) << "it is logged once";
+  now += 30s;
+  deliver();
+  EXPECT_FALSE(outbox.has_rejected());
+  EXPECT_EQ(outbox.waiting(), 0U);
+}
+
+TEST_F(OutboxTest, ARejectedResolutionIsRetriedWhileAlertmanagerMayHaveTheAlert) {
+  update({alert("accepted"), alert("invalid")});
+  outbox.reject(alert("invalid"), now);
+  deliver();
+  update({alert("accepted", true), alert("invalid", true)});
+  for (const auto& resolution : outbox.due(now)) outbox.reject(resolution, now);
+  now += 30s;
+  EXPECT_EQ(due(), "accepted ended");
+  now += kAlertLifetime;
+  outbox.reject(alert("accepted", true), now);
+  EXPECT_EQ(outbox.next_due(), std::nullopt);
+  EXPECT_EQ(outbox.waiting(), 0U);
+  EXPECT_EQ(outbox.left_out(), 2U);
+}
+
+TEST_F(OutboxTest, AnAcknowledgedAlertWaitsWhileItsResendsFail) {
+  update({alert("a")});
+  deliver();
+  now += 30s;
+  outbox.note_failure(now);
+  EXPECT_EQ(outbox.waiting(), 1U);
+  deliver();
+  EXPECT_EQ(outbox.waiting(), 0U);
 }
 
 TEST_F(OutboxTest, WhatIsHeldIsNotToldAnewButItsEndIs) {

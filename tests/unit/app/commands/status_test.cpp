@@ -12,7 +12,7 @@ namespace {
 TEST(StatusScreen, ShowsTheVerdictWithoutControlCharactersOrInventedCounts) {
   const auto screen =
       status_screen(R"({"verdict": {"state": "critical", "summary": "1 of 2 targets has a problem."},
-"incidents": [{"severity": "critical", "headline": "No leader", "targets": ["orders"], "duration_seconds": 73,
+"incidents": [{"severity": "critical", "headline": "No leader", "targets": ["orders"], "headline_duration_seconds": 73,
   "notified": true, "paged": false, "cause": "db-1 is down.\u001b[2J", "first_step": null, "path": "/incidents/7"}],
 "targets": [
   {"name": "orders", "system": "postgres", "state": "critical", "summary": "No leader", "members": 3, "members_up": 2},
@@ -39,7 +39,7 @@ TEST(StatusScreen, FitsLongTextsInto120Columns) {
   for (int i = 0; i < 40; ++i) text += "several words ";
   const auto body = fmt::format(R"({{"verdict": {{"state": "critical"}}, "delivery_note": "{0}",
 "incidents": [{{"severity": "critical", "headline": "{0}", "description": "{0}harm", "first_step": "{0}warning",
-  "duration_seconds": 1}}],
+  "headline_duration_seconds": 1}}],
 "targets": [{{"name": "orders", "leader_names": ["{1}", "{1}"], "summary": "{0}reason", "unlisted_voters": "{0}"}}],
 "recent": [{{"target": "orders", "age_seconds": 1, "text": "{0}"}}]}})",
                                 text, std::string(70, 'n'));
@@ -60,7 +60,8 @@ TEST(StatusScreen, AThousandTargetsFitOneScreen) {
   for (int i = 0; i < 1000; ++i) {
     const std::string comma = i == 0 ? "" : ",";
     incidents +=
-        comma + R"({"severity": "critical", "headline": "Down", "targets": ["a"], "duration_seconds": 1,
+        comma +
+        R"({"severity": "critical", "headline": "Down", "targets": ["a"], "headline_duration_seconds": 1,
                              "cause": "A host is down.", "first_step": "Start it.", "path": "/incident/7"})";
     targets +=
         comma + R"({"name": "a", "system": "redis", "state": ")" + (i < 900 ? "critical" : "healthy") + "\"}";

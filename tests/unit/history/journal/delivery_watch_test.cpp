@@ -68,6 +68,15 @@ TEST_F(DeliveryWatchTest, OneThatTakesNoneIsToldOnceAndUntilItTakesThemAgain) {
               ElementsAre("ended takes_none http://am:9093", "happened acknowledged http://am:9093"));
 }
 
+TEST_F(DeliveryWatchTest, AFailureLastsWhileOneAlertIsRejected) {
+  look(0);
+  refuses(1);
+  ASSERT_THAT(words(look(1)), ElementsAre("began takes_none http://am:9093"));
+  takes(2);
+  one.waiting = 1;
+  EXPECT_THAT(look(2), IsEmpty());
+}
+
 TEST_F(DeliveryWatchTest, AnEarlierRunsTroubleEndsWithTheFirstSuccess) {
   look(0);
   watch.alerts_changed();
