@@ -40,8 +40,7 @@ void draw_clusters(Dice& dice, Scenario& out) {
 void draw_installation(Dice& dice, Scenario& out) {
   (dice.percent(9) ? draw_mesh : draw_clusters)(dice, out);
   if (dice.percent(40)) out.lag_limit = 120;
-  // The packaged configuration enables it.
-  out.explain = dice.percent(65);
+  dice.percent(65);  // an unused throw, without which every seed would draw another scenario
   out.phase = dice.below(30);
   out.clusters[0].unshared = out.clusters[0].system == System::nodes && out.phase % 3 == 0;
   if (dice.percent(15)) {
@@ -252,9 +251,10 @@ void draw_complication(Dice& dice, Index first_faults, Scenario& out) {
   if (area < (is_of_part ? 70U : 35U)) return add_aggravation(dice, earlier, fault, out);
   if (area < 88 || out.clusters[fault.subject].one_node)
     return add_disturbance_of_daemon(dice, earlier, fault, out);
-  fault.kind = dice.pick({target_removed, target_renamed, explain_toggled});
-  if (fault.kind == explain_toggled) fault.subject = 0;
+  const auto change = dice.below(3);
+  fault.kind = change == 0 ? target_removed : target_renamed;
   if (dice.percent(50)) fault.length = kForever;
+  if (change == 2) return;
   out.faults.push_back(fault);
 }
 

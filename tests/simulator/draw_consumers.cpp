@@ -63,7 +63,7 @@ Fault draw_interruption(Dice& dice, const Fault& during, Index daemons) {
 Scenario draw_consumer_scenario(std::uint32_t seed) {
   Dice dice(seed);
   Scenario out;
-  out.explain = dice.percent(65);
+  dice.percent(65);  // an unused throw, without which every seed would draw another scenario
   out.phase = dice.below(30);
   out.daemons = {kServerHosts};
   if (dice.percent(30)) out.daemons.push_back(kServerHosts + 1);

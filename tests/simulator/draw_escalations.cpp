@@ -86,7 +86,7 @@ void draw_growing_loss(Dice& dice, int second, int end, Scenario& out) {
 Scenario draw_escalation_scenario(std::uint32_t seed) {
   Dice dice(seed);
   Scenario out;
-  out.explain = dice.percent(65);
+  dice.percent(65);  // an unused throw, without which every seed would draw another scenario
   out.phase = dice.below(30);
   out.daemons = {kServerHosts};
   if (dice.percent(20)) out.daemons.push_back(kServerHosts + 1);

@@ -36,8 +36,8 @@ TuningPtr tuning_of(const ClusterPlan& cluster, const TuningPtr& defaults) {
   return out.consumers.empty() ? defaults : std::make_shared<const Tuning>(std::move(out));
 }
 
-const Inputs& inputs_of(const Scenario& scenario, bool explain) {
-  auto text = fmt::format("targets: []\ncauses: {{explain: {}}}\n", explain);
+const Inputs& inputs_of(const Scenario& scenario) {
+  std::string text = "targets: []\n";
   if (scenario.lag_limit > 0) {
     text += fmt::format(
         "defaults: {{thresholds: {{replication_lag_critical: {0}s, consumer_lag: {0}s, "
@@ -65,7 +65,6 @@ const Inputs& inputs_of(const Scenario& scenario, bool explain) {
 notify::Options delivery_options(Index daemon) {
   notify::Options out;
   out.external_labels = {{"daemon", std::to_string(daemon)}};
-  out.group_label = "fault";
   return out;
 }
 
@@ -82,7 +81,7 @@ Monitor::Monitor(const Environment& environment, Clusters clusters, Index number
       clusters_(clusters),
       number_(number),
       receiver_(&receiver),
-      inputs_(&inputs_of(environment.scenario(), environment.scenario().explain)),
+      inputs_(&inputs_of(environment.scenario())),
       delivery_(delivery_options(number), [this](WallTime, const auto& alerts) { return send(alerts); }),
       player_(
           inputs_->rules, settings_of(inputs_->config, ""), nullptr,
@@ -117,8 +116,7 @@ void Monitor::step(Peers peers) {
 }
 
 Pipeline::Configuration Monitor::configuration() const {
-  const auto& inputs = inputs_of(environment_->scenario(), process_->explain);
-  Pipeline::Configuration out{.groups = inputs.rules, .settings = settings_of(inputs.config, "")};
+  Pipeline::Configuration out{.groups = inputs_->rules, .settings = settings_of(inputs_->config, "")};
   for (const auto& id : process_->targets)
     (process_->placement.asks(id) ? out.targets : out.elsewhere).push_back(id);
   return out;
@@ -134,10 +132,8 @@ std::vector<TargetId> Monitor::configured_targets() const {
 
 /// Reloads the configuration if it has changed. The targets that remain keep their signals.
 void Monitor::follow_configuration() {
-  const auto& scenario = environment_->scenario();
-  const bool explain = scenario.explains(environment_->now());
   auto targets = configured_targets();
-  if (targets == process_->targets && explain == process_->explain) return;
+  if (targets == process_->targets) return;
   for (const auto& id : process_->targets) {
     if (std::ranges::count(targets, id) > 0) continue;
     process_->probers.erase(id);
@@ -146,7 +142,6 @@ void Monitor::follow_configuration() {
     player_.pipeline().remove_target(id, now());
   }
   process_->targets = std::move(targets);
-  process_->explain = explain;
   player_.pipeline().configure(configuration(), now());
   changed_at_ = environment_->now();
 }
@@ -154,8 +149,6 @@ void Monitor::follow_configuration() {
 void Monitor::start() {
   process_ = std::make_unique<Process>();
   process_->targets = configured_targets();
-  // The player restarts with its first settings, so a later change of them is loaded as a reload.
-  process_->explain = environment_->scenario().explain;
   changed_at_ = environment_->now();
   std::vector<placement::PlacedTarget> placed;
   for (const auto& cluster : clusters_) {

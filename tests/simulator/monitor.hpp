@@ -38,7 +38,6 @@ class Monitor {
     placement::Placement placement;
     placement::OwnClaims claims{placement};
     std::vector<TargetId> targets;  ///< of the loaded configuration
-    bool explain = false;           ///< likewise
     std::map<TargetId, rules::SavedState> copies;
     std::map<TargetId, Prober> probers;
     std::multimap<SteadyTime, RoundPtr> unfinished;

@@ -57,7 +57,6 @@ constexpr auto kFaultNames = std::to_array<std::string_view>({"power_loss",
                                                               "demotion",
                                                               "target_removed",
                                                               "target_renamed",
-                                                              "explain_toggled",
                                                               "daemon_down",
                                                               "daemon_paused",
                                                               "daemon_reload",
@@ -164,7 +163,6 @@ bool apply_statement(Statement line, Scenario& out) {
     out.overridden = line.text("alert");
   } else if (line.keyword() == "daemons") {
     out.daemons = line.hosts();
-    line.read("explain", out.explain);
     line.read("tail", out.tail);
     line.read("phase", out.phase);
     line.read("lag_limit", out.lag_limit);
@@ -212,8 +210,8 @@ std::string Scenario::target_name(Index cluster, int at) const {
 
 std::string print_scenario(const Scenario& scenario) {
   auto out = fmt::format(
-      "daemons hosts={} explain={:d} tail={} phase={}{}{}{}\n", fmt::join(scenario.daemons, ","),
-      scenario.explain, scenario.tail, scenario.phase, print_option("lag_limit", scenario.lag_limit),
+      "daemons hosts={} tail={} phase={}{}{}{}\n", fmt::join(scenario.daemons, ","), scenario.tail,
+      scenario.phase, print_option("lag_limit", scenario.lag_limit),
       print_option("evaluation", scenario.evaluation == Scenario().evaluation ? 0 : scenario.evaluation),
       print_option("max_series", scenario.max_series));
   if (scenario.change != Override::none)

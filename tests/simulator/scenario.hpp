@@ -117,7 +117,6 @@ enum class FaultKind : std::uint8_t {
   // Of the configuration of all daemons. They reload it when the fault begins and when it ends.
   target_removed,
   target_renamed,
-  explain_toggled,
   // Of a daemon.
   daemon_down,
   daemon_paused,
@@ -160,7 +159,6 @@ struct Scenario {
   std::vector<ClusterPlan> clusters;
   std::vector<Index> daemons;  ///< their hosts
   std::vector<Fault> faults;
-  bool explain = false;
   Override change = Override::none;
   std::string overridden;  ///< the alert's name, without the prefix
   int tail = 300;          ///< how long the run continues after the last fault
@@ -172,7 +170,6 @@ struct Scenario {
   /// When the last fault ends, or the last permanent fault begins.
   int repaired_at() const;
   bool has(FaultKind kind, int at, Index subject = 0) const;
-  bool explains(int at) const { return explain != has(FaultKind::explain_toggled, at); }
   /// The target's name in the configuration. Empty while the target is removed.
   std::string target_name(Index cluster, int at) const;
 };

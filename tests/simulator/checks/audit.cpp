@@ -11,13 +11,6 @@ Index count_parts(const ClusterPlan& cluster, Harm harm) {
   return is_of_member(harm) ? cluster.hosts.size() : 1;
 }
 
-bool is_network_down(const Scenario& scenario, int at) {
-  return std::ranges::any_of(scenario.faults, [at](const Fault& fault) {
-    return (fault.kind <= FaultKind::partitioned || fault.kind == FaultKind::daemon_cut_off) &&
-           fault.is_active(at);
-  });
-}
-
 bool is_disk_full(const Scenario& scenario, std::string_view host, int at) {
   for (Index cluster = 0; cluster < scenario.clusters.size(); ++cluster) {
     if (scenario.has(FaultKind::disk_full, at, cluster) &&
@@ -103,15 +96,13 @@ bool Audit::has_reason(const Notice& notice, const std::vector<const Duty*>& dut
   if (!is_configured(notice, at)) return false;
   if (is_about_blindness(notice))
     return std::ranges::any_of(daemon(number, at).sights, &Sight::misses_member);
-  if (is_one_of(notice, {"HostPartitioned", "LinkFault"}) && is_network_down(scenario(), at)) return true;
   if (notice.alert() == "DiskFault") return is_disk_full(scenario(), notice.labels.get("host"), at);
   return std::ranges::any_of(duties, [&](const Duty* duty) {
     using enum Harm;
     const auto harm = duty->concern.harm;
     const auto& view = sight(number, duty->concern.cluster, at);
     // Members that a daemon cannot reach look like members that are down.
-    const bool is_inferred =
-        harm == outage || harm == no_failover || harm == isolated_leader || harm == heavy_packet_loss;
+    const bool is_inferred = harm == outage || harm == no_failover || harm == isolated_leader;
     return is_harmed(duty->concern, at) || (is_inferred && view.is_obstructed) ||
            (harm == clock_skew && view.has_wrong_clock);
   });

@@ -22,7 +22,6 @@ enum class Exception : std::uint8_t {
   single_round_is_no_recovery,
   full_disk_outlasts_server,
   intermittent_fault_pages_twice,
-  each_path_notifies,
   unshared_views_differ,
   lag_ends_in_split_brain,
   folded_before_cause_fires,
@@ -46,7 +45,7 @@ struct ExceptionEntry {
 // clang-format off
 inline constexpr std::array kExceptions{
   // An alert comes late, or not at all.
-  QW_EXCEPTION(warning_waits_for_cause, "With `causes.explain`, a warning may wait 5.5 minutes for the alert of a cause."),
+  QW_EXCEPTION(warning_waits_for_cause, "A warning may wait 5.5 minutes for the alert of a cause."),
   QW_EXCEPTION(repeated_isolation, "If all clusters vanish together again and again, a page may come five minutes later."),
   QW_EXCEPTION(slow_path_needs_history, "A slow path is reported only if the daemon has measured it while it was fast."),
   QW_EXCEPTION(consumer_catches_up, "The pauses of a consumer do not add up if it empties its backlog between them."),
@@ -61,7 +60,6 @@ inline constexpr std::array kExceptions{
   QW_EXCEPTION(full_disk_outlasts_server, "A disk counts as full while a server that was lost during that fault stays down."),
   // One fault notifies several times.
   QW_EXCEPTION(intermittent_fault_pages_twice, "The first page may end before anything shows that its fault is intermittent."),
-  QW_EXCEPTION(each_path_notifies, "Without `causes.explain`, each daemon reports each of its faulty paths."),
   QW_EXCEPTION(unshared_views_differ, "Daemons that do not share observations may each report one network fault."),
   // An alert ends early.
   QW_EXCEPTION(lag_ends_in_split_brain, "Each side of a split brain measures its replicas against its own leader."),

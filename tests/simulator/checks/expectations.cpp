@@ -73,7 +73,7 @@ std::vector<Promise> promises_for(const Scenario& scenario, Index cluster) {
     {.harm = clock_skew, .alerts = clock_pages, .most = 10},
 
     {.harm = packet_loss, .is_page = false, .alerts = {"PacketLoss", "HeavyPacketLoss", "LinkFault"}, .most = kWindow},
-    {.harm = heavy_packet_loss, .alerts = {"HeavyPacketLoss", "LinkFault"}, .most = kWindow + 60,
+    {.harm = heavy_packet_loss, .is_page = false, .alerts = {"HeavyPacketLoss", "LinkFault"}, .most = kWindow + 60,
      .ends_within = kWindow + kLongestCalm},
     {.harm = slow_path, .is_page = false, .alerts = {"RoundTripSlow", "LinkFault"}, .most = 300, .needs_history = true},
   };
@@ -131,7 +131,7 @@ bool replaces(const Run& run, const Notice& notice, Concern concern, const Promi
     // A cause folds warnings, and the pages about reachability and redundancy.
     const bool is_inferred = harm == outage || harm == unseen || harm == no_failover;
     if (is_inferred) return is_about_blindness(notice);
-    return !is_of_consumer(harm) && (!promise.is_page || harm == replica_lag || harm == heavy_packet_loss);
+    return !is_of_consumer(harm) && (!promise.is_page || harm == replica_lag);
   }
   if (cluster_of(notice) != concern.cluster) return false;
   if (is_of_consumer(harm)) {

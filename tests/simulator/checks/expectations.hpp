@@ -12,7 +12,7 @@ namespace qw::sim {
 inline constexpr int kProcessing = 5;
 /// All of the daemon's postponements of a page together.
 inline constexpr int kPostponement = 120;
-/// With `causes.explain`, a warning may wait this long for the alert of its cause.
+/// A warning may wait this long for the alert of its cause.
 inline constexpr int kWaitForCause = 330;
 /// Alertmanager's group_interval, and a request that is retried.
 inline constexpr int kDelivery = 75;

@@ -32,12 +32,10 @@ int deadline_with_more_targets(const Audit& audit, const Notice& notice) {
 
 void check_less_monitoring(Audit& audit, std::optional<Run>& alone) {
   auto smaller = audit.scenario();
-  if (smaller.clusters.size() + smaller.daemons.size() == 2 && !smaller.explain) return;
+  if (smaller.clusters.size() + smaller.daemons.size() == 2) return;
   smaller.clusters.resize(1);
   smaller.daemons.resize(1);
-  smaller.explain = false;
   smaller.tail = 1;
-  std::erase_if(smaller.faults, [](const Fault& fault) { return fault.kind == FaultKind::explain_toggled; });
 
   for (const auto& duty : audit.duties()) {
     const auto concern = duty.concern;

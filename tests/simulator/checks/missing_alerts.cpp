@@ -77,8 +77,7 @@ class DutyCheck {
   /// For how long the circumstances of this second allow the daemon to postpone the alert.
   int postponement(int at) const {
     const auto& daemon = audit_->daemon(daemon_, at);
-    const bool explains = audit_->scenario().explains(at);
-    if (!duty_->promise.is_page && explains && !is_of_consumer(concern_.harm) &&
+    if (!duty_->promise.is_page && !is_of_consumer(concern_.harm) &&
         audit_->allows(Exception::warning_waits_for_cause))
       return kWaitForCause + kDelivery;
     if (!daemon.is_running || daemon.loses_requests) return kPostponement + kDelivery;

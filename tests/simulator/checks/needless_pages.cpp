@@ -23,9 +23,7 @@ class PageCheck {
   void run() {
     const int began = notice_->began;
     const auto is_justified = [this](int at) { return has_reason(at); };
-    // The loss ratio is that of the last minute.
-    const bool remembers = is_one_of(*notice_, {"HeavyPacketLoss", "LinkFault"}) ||
-                           (!cluster_ && audit_->allows(Exception::cause_pages_after_repair));
+    const bool remembers = !cluster_ && audit_->allows(Exception::cause_pages_after_repair);
     const int memory = remembers ? kLongestCalm : 0;
     if (!audit_->ever(recently_ - memory, began + 1, is_justified))
       return audit_->add(5, "pages without a reason", *notice_, began);
@@ -88,7 +86,7 @@ class PageCheck {
     const auto& scenario = audit_->scenario();
     const int began = notice_->began;
     if (!is_about(Harm::outage) || scenario.change != Override::none || audit_->is_shared(*cluster_) ||
-        scenario.daemons[daemon_] < kServerHosts || !scenario.explains(began))
+        scenario.daemons[daemon_] < kServerHosts)
       return false;
     // The diagnosis needs two targets and two hosts.
     std::set<Index> hosts;
@@ -106,13 +104,12 @@ class PageCheck {
            audit_->always(std::max(0, began - kLongPeriod), began, is_only_isolated);
   }
 
-  /// With `causes.explain`, the warning about the member replaces the page about its lag.
+  /// The warning about the member replaces the page about its lag.
   bool is_lag_of_dead_member() const {
     const auto member = member_of(audit_->scenario(), *notice_);
     return is_about(Harm::replica_lag) && member &&
            audit_->always(notice_->began - 90, notice_->began, [&](int at) {
-             return audit_->scenario().explains(at) &&
-                    audit_->is_harmed({*cluster_, Harm::member_down, *member}, at) &&
+             return audit_->is_harmed({*cluster_, Harm::member_down, *member}, at) &&
                     !audit_->sight(daemon_, *cluster_, at).is_obstructed &&
                     !audit_->sight(daemon_, *cluster_, at).decidable.has(Harm::replica_lag, *member);
            });
@@ -224,10 +221,6 @@ Index allowed_incidents(const Audit& audit, const Duty& duty, int from, int to) 
 }
 
 void check_spell(Audit& audit, const Duty& duty, int from, int to) {
-  const auto& scenario = audit.scenario();
-  if (is_of_network(duty.concern.harm) && audit.allows(Exception::each_path_notifies) &&
-      !audit.always(from, to, [&](int at) { return scenario.explains(at); }))
-    return;
   std::set<Index> incidents;
   for (const auto* notice : duty.stating) {
     if (notice->is_page == duty.promise.is_page && notice->notified != kNever && notice->arrived >= from &&

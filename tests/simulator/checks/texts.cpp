@@ -26,6 +26,16 @@ bool is_about_unreachable_member(const Run& run, const Notice& notice) {
                        .unreachable.test(*member);
 }
 
+/// Whether the same daemon has been paging for a split brain of the same target.
+bool accompanies_split_brain(const Run& run, const Notice& notice) {
+  return notice.alert() != "SplitBrain" && notice.alert() != "IsolatedLeader" &&
+         std::ranges::any_of(run.notices, [&notice](const Notice& split) {
+           return split.alert() == "SplitBrain" && daemon_of(split) == daemon_of(notice) &&
+                  split.labels.get("target") == notice.labels.get("target") && split.began < notice.began &&
+                  notice.notified + kDelivery < split.ended;
+         });
+}
+
 /// What is false or missing in the annotations of a notification. Empty if nothing is.
 std::string_view find_text_fault(const Run& run, const Notice& notice) {
   using enum FaultKind;
@@ -59,6 +69,9 @@ std::string_view find_text_fault(const Run& run, const Notice& notice) {
   if (mentions({"the measurement is less precise"}) && is_about_unreachable_member(run, notice))
     return "blames the measurement for an unreachable member";
   if (cluster_of(notice) && notice.annotations.get("first_step").empty()) return "has no first step";
+  if (accompanies_split_brain(run, notice) &&
+      !notice.annotations.get("first_step").contains("split brain, so follow"))
+    return "gives its own first step during a split brain";
   return {};
 }
 

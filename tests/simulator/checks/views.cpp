@@ -28,12 +28,10 @@ void check_views(Audit& audit) {
     expect(shown.status == 0 || shown.firing > 0 || shown.has_problem,
            "the status warns without a problem or an alert", 5);
     // The status may show a symptom of a cause that has paged.
-    const bool has_cause_page = audit.scenario().explains(shown.at) &&
-                                std::ranges::any_of(audit.run().notices, [&shown](const Notice& notice) {
-                                  return notice.is_page && !cluster_of(notice) &&
-                                         daemon_of(notice) == shown.daemon && notice.began <= shown.at &&
-                                         shown.at < notice.ended;
-                                });
+    const bool has_cause_page = std::ranges::any_of(audit.run().notices, [&shown](const Notice& notice) {
+      return notice.is_page && !cluster_of(notice) && daemon_of(notice) == shown.daemon &&
+             notice.began <= shown.at && shown.at < notice.ended;
+    });
     const bool may_differ =
         has_cause_page || (sight.misses_member && audit.allows(Exception::status_precedes_page));
     expect(shown.status < 2 || shown.firing == 2 || may_differ, "the status is critical without a page", 20);

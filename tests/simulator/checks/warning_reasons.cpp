@@ -55,6 +55,11 @@ class WarningSubject {
     return has_full_disk(at);
   }
   bool loses_packets(int at) const { return has_harm(Harm::packet_loss, at) || is_incomplete(at); }
+  bool loses_many_packets(int at) const { return has_harm(Harm::heavy_packet_loss, at) || is_incomplete(at); }
+  bool is_network_down(int at) const {
+    using enum FaultKind;
+    return has_fault({power_loss, unplugged, partitioned, daemon_cut_off}, at);
+  }
   bool has_slow_path(int at) const { return has_harm(Harm::slow_path, at); }
   bool has_bad_path(int at) const { return loses_packets(at) || has_slow_path(at) || lacks_member(at); }
   bool is_disturbed(int at) const {
@@ -126,7 +131,9 @@ constexpr WarningRow kWarnings[] = {
   {.alert = "ClockOutlier", .is_present = &WarningSubject::has_wrong_clock, .wait = 30},
   {.alert = "OwnClockOutlier", .is_present = &WarningSubject::has_wrong_clock, .wait = 30},
   {.alert = "PacketLoss", .is_present = &WarningSubject::loses_packets, .window = 60},
-  {.alert = "LinkFault", .is_present = &WarningSubject::has_bad_path, .wait = 60, .window = 60},
+  {.alert = "HeavyPacketLoss", .is_present = &WarningSubject::loses_many_packets, .window = 60},
+  {.alert = "LinkFault", .is_present = &WarningSubject::has_bad_path, .wait = 30, .window = 60},
+  {.alert = "HostPartitioned", .is_present = &WarningSubject::is_network_down, .wait = 60},
 
   {.alert = "RoundTripSlow", .is_present = &WarningSubject::has_slow_path, .wait = 300, .window = 60, .is_of_verdict = false},
   {.alert = "ClockUnproved", .is_present = &WarningSubject::is_unreachable, .wait = 900, .is_of_verdict = false},
