@@ -31,18 +31,22 @@ void read_machine(Reader& fields, const std::string& machine, HostNames& hosts) 
   }
 }
 
-}  // namespace
-
-void causes_fields(Fields& fields, CausesOptions& options) {
-  fields.object("causes", "Causes are always found, shown and alerted on. See [Causes](causes.md).",
-                [&](Fields& keys) {
-                  keys.optional("explain", &options.explain,
-                                "Folds symptoms under their cause, so that one fault raises one alert. "
-                                "Damage, such as a split brain, always alerts.");
-                });
+/// The README of 0.7.0 prescribes `causes: {explain: true}`, so the key is accepted, but not documented.
+void accept_causes(Reader& root) {
+  if (!root.is_set("causes")) return;
+  root.object("causes", "", [](Fields& keys) {
+    bool explain = true;
+    keys.optional("explain", &explain, "");
+    keys.check("explain", explain,
+               "symptoms are always folded under their cause; remove the key causes, and route the alerts "
+               "about causes, such as QuorumwatchHostUnreachable, by their labels team and severity");
+  });
 }
 
+}  // namespace
+
 void read_hosts(Reader& root, CausesOptions& options) {
+  accept_causes(root);
   HostNames hosts;
   root.object("hosts", kHostsDoc, [&](Fields& fields) {
     auto& reader = static_cast<Reader&>(fields);

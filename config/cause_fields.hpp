@@ -11,9 +11,7 @@ inline constexpr std::string_view kHostsDoc =
     "The addresses and names of each machine, for example `{db-1: [10.0.2.1, db-1.internal]}`. The key "
     "becomes the `host` label. Without an entry, each address is a machine of its own.";
 
-/// Declares the root key `causes`.
-void causes_fields(Fields& fields, CausesOptions& options);
-/// Reads the root key `hosts`, whose keys the user chooses.
+/// Reads the root key `hosts`, whose keys the user chooses, and accepts `causes`.
 void read_hosts(Reader& root, CausesOptions& options);
 
 }  // namespace qw::config

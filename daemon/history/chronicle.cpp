@@ -65,7 +65,6 @@ void Chronicle::configure(const config::Config& config) {
   limits.max_age = config.journal.max_age;
   limits.max_bytes = config.journal.max_bytes;
   journal_.set_limits(limits);
-  folds_ = config.causes.explain;
   targets_.clear();
   for (const auto& target : config.targets) targets_.insert(id_of(target));
 }
@@ -198,7 +197,7 @@ void Chronicle::on_alerts(const rules::RuleEngine& engine, bool restored) {
     return record(alerts_.repeat_firing(engine, clock_.wall()));
   }
   auto events = alerts_.on_cycle(engine, clock_.wall());
-  if (folds_) causes_.note_folding(events);
+  causes_.note_folding(events);
   const bool worth_delivery = std::ranges::any_of(
       events, [](const Event& event) { return event.what == "firing" && !journal::is_update(event); });
   record(std::move(events));

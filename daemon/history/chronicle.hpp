@@ -94,7 +94,6 @@ class Chronicle {
   std::function<void(const causes::PastEpisode&)> restore_episode_;
   journal::DeliveryWatch delivery_;
   std::set<TargetId> targets_;
-  bool folds_ = false;  ///< `causes.explain`
   std::string version_;
   std::optional<std::vector<journal::Event>> early_ = std::vector<journal::Event>();
   SteadyTime started_{};

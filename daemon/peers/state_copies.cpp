@@ -97,7 +97,6 @@ Task<void> StateCopies::search(std::vector<net::HostPort> daemons, Found* found)
   auto replies = co_await parts_.peers->get_all(daemons, std::string(kStatePath) + "?node=" + node_name());
   for (std::size_t i = 0; i < daemons.size(); ++i) {
     const auto& reply = replies[i];
-    if (reply && reply->status == 404) found->older_release = daemons[i];
     if (!reply || reply->status != 200) continue;
     found->reachable = daemons[i];
     if (reply->body.empty()) without_copy_.insert(daemons[i]);
@@ -126,13 +125,9 @@ Task<std::optional<rules::SavedState>> StateCopies::find_own_state(bool is_last_
   }
   if (found.state) co_return std::move(found.state);
 
-  if (found.older_release) {
-    auto alerts = co_await alerts_of_peer(*found.older_release);
-    co_return alerts;
-  }
   if (!found.reachable || !is_last_attempt) co_return std::nullopt;
 
-  // A new node has no copy, and neither has the last Pod of an upgrade from 0.2.0.
+  // A new node has no copy.
   auto alerts = co_await alerts_of_peer(*found.reachable);
   if (!alerts) co_return std::nullopt;
 
@@ -146,7 +141,7 @@ Task<std::optional<rules::SavedState>> StateCopies::find_own_state(bool is_last_
   co_return std::move(*common);
 }
 
-/// Without a copy, which release 0.2.0 does not keep, most of a peer's alerts are also this daemon's.
+/// Without a copy, most of a peer's alerts are also this daemon's.
 Task<std::optional<rules::SavedState>> StateCopies::alerts_of_peer(net::HostPort daemon) {
   auto reply = co_await parts_.peers->get(daemon, "/api/v1/rules?type=alert");
   if (!reply || reply->status != 200) co_return std::nullopt;

@@ -35,7 +35,7 @@ class StateCopies {
   };
   struct Found {
     std::optional<rules::SavedState> state;  ///< the latest copy
-    std::optional<net::HostPort> older_release, reachable;
+    std::optional<net::HostPort> reachable;
   };
   Task<void> copy_from_peers();
   Task<void> recover();

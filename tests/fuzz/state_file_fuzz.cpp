@@ -6,14 +6,13 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
-#include <map>
 #include <string>
 #include <string_view>
 
-#include "daemon/alerting/rules/saved_consumers.hpp"
 #include "daemon/alerting/rules/saved_episodes.hpp"
-#include "daemon/alerting/rules/saved_lag.hpp"
+#include "daemon/alerting/rules/saved_problems.hpp"
 #include "daemon/alerting/rules/state_file.hpp"
+#include "daemon/alerting/rules/state_migration.hpp"
 
 namespace {
 
@@ -27,14 +26,10 @@ std::uint32_t crc32c(std::string_view bytes) {
 }
 
 /// The verdict stores its own records as text in the annotations.
-void unpack_records(const qw::rules::SavedState& state) {
-  qw::health::Verdict verdict;
-  std::map<qw::TargetId, qw::health::LagBounds> bounds;
-  for (const auto& rule : state.rules) {
-    qw::rules::unpack_consumers(rule, verdict);
-    qw::rules::unpack_lag(rule, bounds);
-  }
-  qw::rules::keep_pages_of_lost_messages(state, verdict);
+void unpack_records(qw::rules::SavedState state) {
+  qw::rules::RuleEngine engine;
+  qw::rules::migrate_state(state, engine, {});
+  qw::rules::restore_problems(engine.verdict(), state);
   qw::rules::unpack_episodes(state);
 }
 

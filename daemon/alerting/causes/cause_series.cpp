@@ -16,14 +16,6 @@ constexpr MetricFamily kCauseFamily{
         "1 while the cause is present, once for each distinct set of `labels` among the affected targets. "
         "docs/causes.md lists the values of cause.",
     .labels = "cause host"};
-constexpr MetricFamily kLevelFamily{
-    .name = metric::kCauseLevel,
-    .type = MetricType::gauge,
-    .help =
-        "1 for a warning and 2 for a page, while the cause is present. The labels are the same on every "
-        "daemon: host and "
-        "peer are the ends of a path in sorted order, and bad_path counts as link_fault.",
-    .labels = "cause host peer"};
 constexpr MetricFamily kInfoFamily{.name = metric::kCauseInfo,
                                    .type = MetricType::gauge,
                                    .help =
@@ -45,30 +37,17 @@ constexpr MetricFamily kSymptomFamily{.name = metric::kCauseSymptomSeconds,
                                           "member, or of the whole target if member is "
                                           "absent. kind is reachability, latency, redundancy, clock or "
                                           "visibility. It stays for 2 minutes after the "
-                                          "cause. Requires `causes.explain`.",
+                                          "cause.",
                                       .labels = "system target member kind cause host peer"};
-constexpr MetricFamily kRivalFamily{.name = "quorumwatch_rival_leader",
+constexpr MetricFamily kRivalFamily{.name = metric::kRivalLeader,
                                     .type = MetricType::gauge,
                                     .help =
                                         "1 for each of several unfenced leaders whose overlap is proven by "
                                         "the observations of different daemons. "
                                         "peer is the host of a daemon that sees this leader.",
                                     .labels = "system target scope member peer"};
-constexpr MetricFamily kExplainedFamily{
-    .name = metric::kExplained,
-    .type = MetricType::gauge,
-    .help =
-        "For the rule files of 0.2.0, and only for the causes that those know: 1 while the cause explains "
-        "the symptoms of the "
-        "member or of the whole target, and for 2 minutes afterwards. Requires `causes.explain`.",
-    .labels = "system target member cause host"};
-constexpr MetricFamily kExplainFamily{.name = "quorumwatch_causes_explain",
-                                      .type = MetricType::gauge,
-                                      .help = "1 if `causes.explain` is set, and absent otherwise.",
-                                      .labels = ""};
-constexpr const MetricFamily* kCauseFamilies[] = {&kCauseFamily,     &kLevelFamily,   &kInfoFamily,
-                                                  &kDamageFamily,    &kSymptomFamily, &kRivalFamily,
-                                                  &kExplainedFamily, &kExplainFamily};
+constexpr const MetricFamily* kCauseFamilies[] = {&kCauseFamily, &kInfoFamily, &kDamageFamily,
+                                                  &kSymptomFamily, &kRivalFamily};
 
 /// Clusters need time to recover after a repair, and this is the range of QuorumwatchMemberUnanswered.
 constexpr Nanoseconds kLinger = std::chrono::minutes(2);
@@ -91,24 +70,6 @@ Labels with_alert_of(const Labels& labels, const Cause& cause) {
   const auto [host, peer] = cause.ends();
   const auto kind = name(cause.kind == Kind::bad_path ? Kind::link_fault : cause.kind);
   return with_label(with_label(with_label(labels, "cause", kind), "host", host), "peer", peer);
-}
-
-/// The rules of 0.2.0 hide symptoms under any cause in quorumwatch_explained, so it must have an alert there.
-bool has_alert_in_0_2_0(const Cause& cause, const TargetStates& targets, const Labels& team) {
-  using enum Kind;
-  if (cause.kind == process_unresponsive) return true;
-  if (cause.kind != bad_path) {
-    const bool is_known = cause.kind == monitor_isolated || cause.kind == host_unreachable ||
-                          cause.kind == host_partitioned || cause.kind == clock_skewed;
-    return is_known && cause.episodes < 3;
-  }
-  // Only the target that measures the path alerts.
-  return std::ranges::any_of(cause.affected, [&](const Affected& affected) {
-    const auto target = targets.find(affected.target);
-    return target != targets.end() && !affected.obstructed.empty() &&
-           std::ranges::any_of(target->second.members, &MemberState::pinged) &&
-           labels_of(target->second) == team;
-  });
 }
 
 }  // namespace
@@ -138,29 +99,12 @@ void CauseSeries::add_symptoms(const Cause& cause, const Affected& affected, con
   }
 }
 
-void CauseSeries::add_explained(const Cause& cause, const Affected& affected, const Labels& labels,
-                                const Input& input) {
-  const auto until = input.now + kLinger;
-  if (cause.kind == Kind::monitor_isolated ? affected.blind : affected.whole)
-    add(kExplainedFamily, labels, until);
-  for (const auto* members : {&affected.members, &affected.dependents}) {
-    for (const auto& member : *members) add(kExplainedFamily, with_label(labels, "member", member), until);
-  }
-}
-
 void CauseSeries::add_cause(const Cause& cause, const Affected& affected, const Input& input) {
   const auto target = input.targets->find(affected.target);
   if (target == input.targets->end()) return;
   const auto team = labels_of(target->second);
   const auto of_cause = with_label(with_label(team, "cause", name(cause.kind)), "host", cause.host);
   add(kCauseFamily, of_cause, input.now);
-
-  // If one target rejects the login, its own alerts state that.
-  const bool has_level = cause.kind != Kind::login_rejected || cause.affected.size() > 1;
-  if (has_level) {
-    auto& level = add(kLevelFamily, with_alert_of(team, cause), input.now).value;
-    if (cause.critical) level = 2;
-  }
 
   const auto labels = with_target(of_cause, affected.target);
   const auto of_alert = with_target(with_alert_of(team, cause), affected.target);
@@ -185,9 +129,9 @@ void CauseSeries::add_cause(const Cause& cause, const Affected& affected, const 
     known->second.last_found = input.now;
   }
 
-  if (!input.explain || !has_level) return;
-  add_symptoms(cause, affected, of_alert, input.now);
-  if (has_alert_in_0_2_0(cause, *input.targets, team)) add_explained(cause, affected, labels, input);
+  // If one target rejects the login, its own alerts state that.
+  if (cause.kind != Kind::login_rejected || cause.affected.size() > 1)
+    add_symptoms(cause, affected, of_alert, input.now);
 }
 
 void CauseSeries::add_ended_causes(const Input& input) {
@@ -220,12 +164,10 @@ RoundPtr CauseSeries::update(const Input& input) {
   const bool had_series = !entries_.empty();
   // An entry that is added again keeps its series, which the store recognises by its address.
   for (auto& [key, entry] : entries_) {
-    const auto* const family = entry.series->family;
-    if (!input.explain || (family != &kExplainedFamily && family != &kSymptomFamily))
+    if (entry.series->family != &kSymptomFamily)
       entry = {.series = std::move(entry.series), .until = SteadyTime::min()};
   }
-  std::erase_if(explained_, [&](const auto& entry) { return !input.explain || entry.second.until < now; });
-  if (input.explain) add(kExplainFamily, {}, now);
+  std::erase_if(explained_, [&](const auto& entry) { return entry.second.until < now; });
   const auto tuning_of = [&input](const TargetId& id) { return input.targets->at(id).tuning.get(); };
   for (const auto& cause : *input.causes) {
     for (const auto& part : split_by_host(cause, tuning_of)) {
@@ -238,7 +180,7 @@ RoundPtr CauseSeries::update(const Input& input) {
     add(kRivalFamily, with_label(with_label(labels, "member", member), "peer", observer), now);
   }
   std::erase_if(entries_, [now](const auto& entry) { return entry.second.until < now; });
-  lingers_ = entries_.size() > (input.explain ? 1U : 0U);
+  lingers_ = !entries_.empty();
   if (entries_.empty() && !had_series) return nullptr;
 
   auto round = std::make_shared<Round>();
@@ -248,7 +190,7 @@ RoundPtr CauseSeries::update(const Input& input) {
   round->success = round->derived = true;
   round->samples.reserve(entries_.size());
   for (const auto& [key, entry] : entries_) {
-    const double value = entry.counts_from != nullptr ? seconds(now - *entry.counts_from) : entry.value;
+    const double value = entry.counts_from != nullptr ? seconds(now - *entry.counts_from) : 1;
     round->samples.push_back({.series = entry.series, .value = value});
   }
   return round;

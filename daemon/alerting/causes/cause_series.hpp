@@ -21,7 +21,6 @@ class CauseSeries {
     const Causes* causes;
     std::span<const RivalLeader> rivals;
     const TargetStates* targets;
-    bool explain;
     SteadyTime now;
   };
   /// A derived round with all the series. Null if there is nothing to publish or to withdraw.
@@ -33,8 +32,7 @@ class CauseSeries {
   struct Entry {
     SeriesPtr series;
     SteadyTime until;
-    double value = 1;
-    const SteadyTime* counts_from = nullptr;  ///< if set, the value is the time since then
+    const SteadyTime* counts_from = nullptr;  ///< if set, the value is the time since then, and otherwise 1
   };
   struct Period {
     SteadyTime began, until;
@@ -50,7 +48,6 @@ class CauseSeries {
   Entry& add(const MetricFamily& family, Labels labels, SteadyTime until);
   void add_cause(const Cause& cause, const Affected& affected, const Input& input);
   void add_symptoms(const Cause& cause, const Affected& affected, const Labels& labels, SteadyTime now);
-  void add_explained(const Cause& cause, const Affected& affected, const Labels& labels, const Input& input);
   void add_ended_causes(const Input& input);
 
   std::map<std::pair<std::string_view, Labels>, Entry> entries_;

@@ -125,11 +125,6 @@ void sort_causes(Causes& causes) {
 
 }  // namespace
 
-void Finder::set_explain(bool explain) {
-  state_changed_ = state_changed_ || explain != explain_;
-  explain_ = explain;
-}
-
 Finder::Update Finder::on_round(const Round& round) {
   now_ = std::max(now_, round.finished);
   wall_ = round.at + (now_ - round.started);
@@ -161,7 +156,6 @@ const Observations& Finder::shared() {
 Finder::Update Finder::search() {
   searched_ = search_.now_ = now_;
   search_.wall_ = wall_;
-  search_.explain_ = explain_;
   state_changed_ = has_removed_target_ = false;
   for (const auto& past : restored_) search_.incidents_.restore(past, now_, wall_);
   restored_.clear();
@@ -227,8 +221,7 @@ void Search::run_on(const TargetStates& targets, const PeerObservations& peers) 
   sort_causes(found);
   changed_ = found != causes_;
   causes_ = std::move(found);
-  round_ = series_.update(
-      {.causes = &causes_, .rivals = rivals, .targets = &targets, .explain = explain_, .now = now_});
+  round_ = series_.update({.causes = &causes_, .rivals = rivals, .targets = &targets, .now = now_});
 }
 
 Causes find_in(std::span<const Round> rounds) {

@@ -27,7 +27,7 @@ class Search {
   PeerObservations peers_;
   SteadyTime now_;
   WallTime wall_;
-  bool explain_ = false, has_problem_ = false;
+  bool has_problem_ = false;
 
   Settling settling_;
   Incidents incidents_;
@@ -47,8 +47,6 @@ class Finder {
     bool is_search_due = false;  ///< there is a new pending_search()
   };
 
-  /// `causes.explain`: whether the series that fold symptoms are exported.
-  void set_explain(bool explain);
   /// In order of time.
   Update on_round(const Round& round);
   /// The target is no longer probed.
@@ -82,7 +80,6 @@ class Finder {
   PastEpisodesPtr episodes_;
   Causes causes_;
   Observations shared_;
-  bool explain_ = false;
   SteadyTime now_, searched_, selected_;
   WallTime wall_;               ///< at `now_`
   std::size_t members_ = 0;     ///< at the last search, including the observations of peers

@@ -35,7 +35,6 @@ rules::GroupSettings settings_of(const config::Config& config, const std::string
   settings.scrape_labels = std::make_shared<const Labels>(std::move(scrape));
   settings.external_url = url;
   settings.keep_without_data = config.rules.no_data == "keep";
-  settings.explain = config.causes.explain;
   return settings;
 }
 
@@ -71,6 +70,8 @@ void RuleService::configure(const config::Config& config, const std::vector<Targ
   // With scrape labels, the alerts must equal those of Prometheus, and those labels name the daemon.
   own_host_ = config.rules.scrape_labels.empty() ? node_name() : "";
   settings.machine = config.rules.scrape_labels.empty() ? machine_name() : "";
+  settings.external_labels =
+      std::make_shared<const Labels>(config::external_labels_of(config.alerting, config.rules));
   disabled_.clear();
   for (const auto& [name, change] : config.rules.overrides) {
     if (!change.enabled) disabled_.push_back(name);

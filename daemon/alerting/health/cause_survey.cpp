@@ -124,9 +124,8 @@ Problems CauseSurvey::find_problems() const {
   const auto& known = *subjects_->at(TargetId()).episodes;
   Problems out;
   for (const auto& cause : parts) {
-    const bool is_covered =
-        cause.kind == causes::Kind::disk_fault &&
-        ((policy_->explain && !needs_disk_page(cause)) || rests_on_stopped_members(cause));
+    const bool is_covered = cause.kind == causes::Kind::disk_fault &&
+                            (!needs_disk_page(cause) || rests_on_stopped_members(cause));
     auto problem = problem_of(cause, cause.critical && !is_covered, strictest_clock(cause));
     if (!problem) continue;
     problem->is_recurring = repeated && cause.kind == causes::Kind::monitor_isolated;

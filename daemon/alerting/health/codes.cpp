@@ -22,8 +22,6 @@ std::span<const Code> codes() {
      .what = "silent"},
     {QW_CODE(quorum_lost), .alert = "QuorumwatchQuorumLost", .impact = outage, .severity = critical,
      .group = service, .wait = 15, .calm = 20, .judge = judge_outage, .inferred = true, .what = "lost"},
-    {QW_CODE(no_majority), .alert = "QuorumwatchNoMajority", .impact = outage, .severity = critical,
-     .group = service, .wait = 15, .calm = 20, .judge = judge_outage, .inferred = true, .what = "components"},
     {QW_CODE(no_leader), .alert = "QuorumwatchNoLeader", .impact = outage, .severity = critical,
      .group = service, .wait = 45, .calm = 20, .judge = judge_outage, .inferred = true, .what = "no_leader"},
     {QW_CODE(commits_hang), .alert = "QuorumwatchCommitsHang", .impact = outage, .severity = critical,
@@ -82,17 +80,13 @@ std::span<const Code> codes() {
     {QW_CODE(sentinels_in_tilt), .alert = "QuorumwatchNoFailOver", .impact = degraded, .severity = critical,
      .group = failover, .wait = 60, .judge = judge_by_sample, .inferred = true, .what = "tilt"},
 
-    // The signal has confirmed a split brain. Views differ briefly at every change of the membership.
+    // The signal has confirmed a split brain.
     // Two minutes outlast a scrape and the default group_wait of Alertmanager.
     {QW_CODE(split_brain), .alert = "QuorumwatchSplitBrain", .impact = data, .severity = critical,
      .group = split, .wait = 0, .shortest = 120, .judge = judge_split, .needs_history = true,
      .what = "unfenced"},
     {QW_CODE(identity_split), .alert = "QuorumwatchClusterIdentitySplit", .impact = data, .severity = critical,
      .group = split, .wait = 0, .shortest = 120, .judge = judge_split, .what = "identity"},
-    {QW_CODE(group_split), .alert = "QuorumwatchGroupSplit", .impact = data, .severity = critical,
-     .group = split, .wait = 30, .shortest = 120, .judge = judge_by_sample, .what = "components"},
-    {QW_CODE(metadata_split), .alert = "QuorumwatchMetadataSplit", .impact = data, .severity = critical,
-     .group = split, .wait = 120, .judge = judge_by_sample, .what = "metadata"},
     {QW_CODE(isolated_leader), .alert = "QuorumwatchIsolatedLeader", .impact = data, .severity = critical,
      .group = split, .wait = 5, .calm = 15, .judge = judge_isolated_leader, .needs_history = true,
      .what = "isolated"},
@@ -191,15 +185,14 @@ std::span<const Code> codes() {
      .metric = metric::kClockSkewSeconds},
 
     // The signal has confirmed the loss over counted packets.
-    {QW_CODE(heavy_packet_loss), .alert = "QuorumwatchHeavyPacketLoss", .severity = critical,
-     .wait = 60, .calm = 15, .judge = judge_heavy_loss, .needs_history = true, .what = "loss",
-     .metric = metric::kRttLossRatio},
+    {QW_CODE(heavy_packet_loss), .alert = "QuorumwatchHeavyPacketLoss",
+     .wait = 60, .calm = 15, .is_severe = true, .judge = judge_heavy_loss, .needs_history = true,
+     .what = "loss", .metric = metric::kRttLossRatio},
     {QW_CODE(packet_loss), .alert = "QuorumwatchPacketLoss",
      .wait = 0, .calm = 15, .judge = judge_by_measurement, .needs_history = true, .what = "loss",
      .metric = metric::kRttLossConfirmed},
 
-    // Only texts, for the annotations of other rules.
-    {QW_CODE(backlog), .alert = "", .judge = judge_by_response},
+    // Only a text, for the annotations of other rules.
     {QW_CODE(missing_members), .alert = "", .judge = judge_by_response},
 
     // Causes. Those that blind the daemon are reported before the symptoms that they replace. A diagnosis
@@ -216,12 +209,15 @@ std::span<const Code> codes() {
     // Allows for a reboot.
     {QW_CODE(host_unreachable), .alert = "QuorumwatchHostUnreachable", .impact = degraded, .severity = warning,
      .group = cause, .wait = 300, .calm = 15},
-    {QW_CODE(host_partitioned), .alert = "QuorumwatchHostPartitioned", .impact = degraded, .severity = critical,
-     .group = cause, .wait = 60, .calm = 15},
-    {QW_CODE(link_failing), .alert = "QuorumwatchLinkFault", .impact = degraded, .severity = critical,
-     .group = cause, .wait = 30, .calm = 15, .recurs = true},
+
+    // A network fault only warns. A cluster that it harms has a page of its own.
+    {QW_CODE(host_partitioned), .alert = "QuorumwatchHostPartitioned", .impact = degraded, .severity = warning,
+     .group = cause, .wait = 60, .calm = 15, .is_severe = true},
+    {QW_CODE(link_failing), .alert = "QuorumwatchLinkFault", .impact = degraded, .severity = warning,
+     .group = cause, .wait = 30, .calm = 15, .recurs = true, .is_severe = true},
     {QW_CODE(link_degraded), .alert = "QuorumwatchLinkFault", .impact = degraded, .severity = warning,
      .group = cause, .wait = 60, .calm = 15},
+
     {QW_CODE(leader_disk_fault), .alert = "QuorumwatchDiskFault", .impact = outage, .severity = critical,
      .group = cause, .wait = 30, .calm = 15, .recurs = true},
     {QW_CODE(disk_fault), .alert = "QuorumwatchDiskFault", .impact = degraded, .severity = warning,

@@ -36,11 +36,6 @@ bool is_in_use(const Survey& survey, const ConsumerHistories& histories, const a
          is_declared(survey, labels);
 }
 
-/// A copy of 0.6.0's rules has only the page. It then fires as it did, because the alternative is silence.
-bool has_only_page(const Policy& policy, ProblemCode page, ProblemCode warning) {
-  return policy.has_alert(code_of(page)) && !policy.has_alert(code_of(warning));
-}
-
 /// The reported problems of each consumer that have not recovered.
 class OpenAlerts {
  public:
@@ -116,8 +111,7 @@ void judge_consumer(Survey& survey, const Sample* sample, const std::optional<Ov
   const auto* const stopped = open.find(key, consumer_stopped);
   const auto* const hung = open.find(key, consumer_hung);
   const bool is_stopped = label(sample, "status") == "stopped";
-  const bool is_declared_stop = is_stopped && (is_declared(survey, sample->series->labels) ||
-                                               has_only_page(policy, consumer_stopped, consumer_inactive));
+  const bool is_declared_stop = is_stopped && is_declared(survey, sample->series->labels);
   // One fault sends one page, which lasts while members come and go. That includes a page from before an
   // upgrade, which has no history.
   const auto replaces = [&policy](const Problem* page, ProblemCode other) {
@@ -166,9 +160,7 @@ void find_consumer_pages(Survey& survey, const ConsumerHistories& histories, con
   }
 }
 
-void demote_unused_consumers(Survey& survey, const ConsumerHistories& histories, const Episodes& known,
-                             const Policy& policy) {
-  if (has_only_page(policy, ProblemCode::retention_overtakes, ProblemCode::retention_near)) return;
+void demote_unused_consumers(Survey& survey, const ConsumerHistories& histories, const Episodes& known) {
   std::optional<OpenAlerts> open;
   for (auto& problem : survey.found()) {
     if (problem.code->id != ProblemCode::retention_overtakes || is_in_use(survey, histories, problem.labels))

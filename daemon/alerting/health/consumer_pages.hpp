@@ -15,8 +15,7 @@ void find_consumer_pages(Survey& survey, const ConsumerHistories& histories, con
                          const Policy& policy);
 
 /// Turns the page about retention into a warning for each consumer that is not in use.
-void demote_unused_consumers(Survey& survey, const ConsumerHistories& histories, const Episodes& known,
-                             const Policy& policy);
+void demote_unused_consumers(Survey& survey, const ConsumerHistories& histories, const Episodes& known);
 
 ConsumersInUse find_consumers_in_use(const Survey& survey, const ConsumerHistories& histories);
 

@@ -239,11 +239,6 @@ std::map<ConsumerName, ConsumerRow> consumer_rows(const Survey& survey,
   return out;
 }
 
-std::string describe_backlog(const ConsumerRow& row, const StalledOwners& stalled) {
-  const auto owners = describe_owners(stalled.of(row.group, row.topic));
-  return fmt::format("{}{}{}.", describe_without_counts(row), owners.empty() ? "" : "; stalled ", owners);
-}
-
 Labels consumer_of(const Sample* sample) {
   return {{"consumer_group", std::string(label(sample, "consumer_group"))},
           {"topic", std::string(label(sample, "topic"))}};

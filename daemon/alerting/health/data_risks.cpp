@@ -68,7 +68,8 @@ std::string describe_split(const LeadershipRow& row, const std::vector<std::stri
   if (leaders.size() > 1)
     return fmt::format("split brain: {} are leaders at the same time and accept writes",
                        words::list(leaders, 4));
-  if (!row.overlap_lower_seconds) return "split brain: separate partitions are accepting writes";
+  if (!row.overlap_lower_seconds)
+    return "split brain: the cluster is partitioned, and each partition can accept writes";
   return fmt::format("split brain: {} were leaders at the same time, and the end of that is not confirmed",
                      former.size() > 1 ? words::list(former) : "two members");
 }
@@ -179,7 +180,7 @@ void add_split_brain(Survey& survey, const Sample* sample) {
     text += " If the servers are independent on purpose, give each its own target.";
   auto& problem = survey.add(ProblemCode::split_brain, sample, std::move(text));
   if (sides) problem.sides = describe_comparison(survey, *sides);
-  problem.first_step = step_for_split(survey, scope);
+  if (!scope.empty() || problem.first_step.empty()) problem.first_step = step_for_split(survey, scope);
   problem.text += mention_manual_failover(survey);
   if (leaders.size() > 1) problem.witnesses.insert(leaders.begin(), leaders.end());
   problem.entry = {
@@ -226,19 +227,6 @@ void find_splits(Survey& survey) {
     problem.first_step =
         "Check the members' addresses, and find out which cluster the clients use. Do not empty a data "
         "directory, because it may hold the only copy of the data.";
-  }
-  for (const auto* sample :
-       survey.select(survey.metric_of(ProblemCode::group_split), [](double count) { return count > 1; })) {
-    const auto text =
-        "several partitions each claim a majority, and the writes of all but one will be lost." +
-        describe_partitions(survey);
-    survey.add(ProblemCode::group_split, sample, text).first_step =
-        "Check which partition has the clients, and choose the one to keep. Move all clients there, and copy "
-        "the data of the other partition before its nodes rejoin.";
-  }
-  for (const auto* sample : survey.select(survey.metric_of(ProblemCode::metadata_split), is_positive)) {
-    const auto text = fmt::format("a {}.{}", sample->series->family->fault.text, describe_partitions(survey));
-    survey.add(ProblemCode::metadata_split, sample, text, {"member"});
   }
 }
 

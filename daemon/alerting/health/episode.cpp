@@ -62,7 +62,7 @@ bool runs_blind_clock(const Problem& problem) {
 /// Consumers, including those of a slot, pause and catch up by habit.
 bool counts_occurrences(const Problem& problem) {
   return problem.code->group == Group::cause ||
-         (problem.code->severity == Severity::warning && !problem.code->alert.empty() &&
+         (!problem.code->has_timers_of_page() && !problem.code->alert.empty() &&
           problem.labels.get("topic").empty() && problem.labels.get("slot").empty());
 }
 
@@ -77,7 +77,7 @@ void count_unknown_time(Problem& problem, double elapsed) {
 
 /// The one bound: no page is endless, and neither is the alert of a stall whose symptom is gone.
 bool is_bounded(const Problem& problem) {
-  return std::max(problem.severity, problem.code->severity) == Severity::critical ||
+  return problem.severity == Severity::critical || problem.code->has_timers_of_page() ||
          problem.doubt == Doubt::remains;
 }
 bool is_given_up(const Problem& problem) {
@@ -204,7 +204,7 @@ double calm_needed(const Episode& episode, const Problem& headline) {
   // The new failure has not lasted long enough to notify anyone.
   if (episode.is_separate && headline.lasted - headline.absent < headline.wait) return 0;
   // One healthy round may be an error of measurement. A longer gap shows flapping, whose next gap is unknown.
-  if ((headline.code->severity == Severity::critical || headline.code->is_measured()) &&
+  if ((headline.code->has_timers_of_page() || headline.code->is_measured()) &&
       episode.longest_gap + kJitter >= headline.code->calm / 2)
     return kMaxCalm;
   return std::max(headline.warmed_up ? 0 : headline.code->calm, std::min(2 * episode.longest_gap, kMaxCalm));
@@ -281,7 +281,7 @@ bool is_due_by_clock(const Episode& episode, const Problem& problem) {
 bool is_due_by_recurrence(const Episode& episode, const Problem& problem) {
   const auto& code = *problem.code;
   const bool applies = code.group == Group::cause
-                           ? code.severity == Severity::warning || code.recurs
+                           ? !code.has_timers_of_page() || code.recurs
                            : code.is_measured() || !problem.labels.get("member").empty();
   // The user's own wait cannot be shortened.
   return applies && problem.wait_reason != WaitReason::overridden && episode.recurrence.is_confirmed();
@@ -290,7 +290,7 @@ bool is_due_by_recurrence(const Episode& episode, const Problem& problem) {
 bool is_due_now(const Episode& episode, const Problem& problem) {
   if (problem.awaits_diagnosis) return false;
   if (problem.lasted >= problem.wait || is_due_by_recurrence(episode, problem)) return true;
-  if (problem.code->severity == Severity::critical || !counts_occurrences(problem))
+  if (problem.code->has_timers_of_page() || !counts_occurrences(problem))
     return is_due_by_clock(episode, problem);
   // The failures of two rolling restarts must not add up to a warning.
   return episode.recurrence.length() >= problem.wait ||
@@ -320,8 +320,6 @@ std::optional<HiddenBy> find_cover(const Problem& problem, bool is_due, const Co
                                    const Policy& policy) {
   if (problem.is_excused()) return problem.hidden_by;
   const bool is_overdue = problem.lasted >= problem.wait;
-  // Without `causes.explain`, a problem that has lasted for its whole wait has its own alert.
-  const bool may_fold = policy.explain || !is_overdue;
   const auto is_in_time = [&](const Problem& other) {
     const bool may_wait = problem.lasted < problem.wait + kWaitForWider;
     // A blindness that returns is diagnosed later than its symptoms.
@@ -329,18 +327,15 @@ std::optional<HiddenBy> find_cover(const Problem& problem, bool is_due, const Co
     return is_observed(other) && is_overdue && may_wait;
   };
 
-  if (const auto* cause = covers.blinding; cause != nullptr && may_fold && problem.impact == Impact::blind &&
+  if (const auto* cause = covers.blinding; cause != nullptr && problem.impact == Impact::blind &&
                                            problem.code->inferred && is_in_time(*cause) &&
                                            policy.covers(*cause, *problem.code))
     return HiddenBy::blindness;
-  if (covers.headline != nullptr &&
-      (may_fold || implies(*covers.headline->code, *problem.code) == Implied::redundant))
-    return HiddenBy::headline;
+  if (covers.headline != nullptr) return HiddenBy::headline;
   const auto includes_it = [&](const Problem* other) {
     return is_in_time(*other) && can_hide(*other, problem, policy);
   };
-  if (is_due && policy.explain && std::ranges::any_of(*covers.wider, includes_it))
-    return HiddenBy::wider_outage;
+  if (is_due && std::ranges::any_of(*covers.wider, includes_it)) return HiddenBy::wider_outage;
   return std::nullopt;
 }
 

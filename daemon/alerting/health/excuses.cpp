@@ -172,14 +172,12 @@ std::optional<Excuse> find_excuse(const Problem& problem, const Episodes& own, c
                                   const Policy& policy) {
   const bool is_lag = problem.code->metric == metric::kReplicationLagSeconds;
   std::optional<Excuse> out;
-  if (policy.explain) {
-    if (has_alert_of_status(problem, own, policy)) return Excuse{.by = HiddenBy::status};
-    if (is_lag && is_lag_of_isolated_member(problem, own, diagnosis, policy)) return Excuse{};
-    for (const auto* symptom : diagnosis.symptoms->of(problem)) {
-      const auto excuse = excuse_by_cause(symptom, problem, own, diagnosis, policy);
-      if (excuse && !excuse->patience) return excuse;
-      if (excuse) out = excuse;
-    }
+  if (has_alert_of_status(problem, own, policy)) return Excuse{.by = HiddenBy::status};
+  if (is_lag && is_lag_of_isolated_member(problem, own, diagnosis, policy)) return Excuse{};
+  for (const auto* symptom : diagnosis.symptoms->of(problem)) {
+    const auto excuse = excuse_by_cause(symptom, problem, own, diagnosis, policy);
+    if (excuse && !excuse->patience) return excuse;
+    if (excuse) out = excuse;
   }
   // The member's warning is hastened only if no cause will report it.
   if (is_lag && is_lag_of_unreachable_member(problem, own, policy))

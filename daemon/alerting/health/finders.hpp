@@ -49,7 +49,7 @@ bool is_status_remembered(Survey& survey, const Labels& consumer);
 void describe_consumer_problems(Survey& survey);
 void find_clock_problems(Survey& survey);
 void find_packet_loss(Survey& survey);
-/// Texts for the alerts whose rule reads a measurement, including the released rules about consumers.
+/// Texts for the alerts whose rule reads a measurement.
 void find_details(Survey& survey);
 
 inline void find_problems(Survey& survey, Memory& memory) {
@@ -67,7 +67,7 @@ inline void find_problems(Survey& survey, Memory& memory) {
 Labels labels_of_cause(const causes::Cause& cause);
 /// The problem that reports a cause, without the labels of a target. Nothing if the cause has no alert.
 std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical, const ClockProfile& clock);
-/// For a host that is cut off again and again, but too briefly for this page. Nothing for other causes.
+/// For a host that is cut off again and again, but too briefly for this alert. Nothing for other causes.
 std::optional<Problem> warning_of_recurring(const Problem& page, const causes::Cause& cause);
 
 /// Which members cannot reach which nodes, in whole sentences. May be empty.
@@ -75,8 +75,6 @@ std::string describe_partitions(Survey& survey);
 using ConsumerName = std::pair<std::string_view, std::string_view>;  ///< the group and the topic
 /// The keys point into `wanted`.
 std::map<ConsumerName, ConsumerRow> consumer_rows(const Survey& survey, const std::set<ConsumerName>& wanted);
-/// A sentence without numbers, about a consumer that is stopped, stalled, blocked or slow.
-std::string describe_backlog(const ConsumerRow& row, const StalledOwners& stalled);
 /// For the requests through one member, or through any.
 std::string step_for_failing_requests(Survey& survey, Operation operation, std::string_view member = {});
 

@@ -47,7 +47,7 @@ constexpr MetricFamily kProblemInfoFamily{
         "operation alarm kind "
         "reason part cause host peer slot state method direction worsened"};
 
-// These texts are not further labels of quorumwatch_problem_info, because released rules and dashboards join
+// These texts are not further labels of quorumwatch_problem_info, because rules and dashboards join
 // that series by ignoring a fixed list of labels, and a target's own labels may have any other name.
 constexpr std::string_view kLabelsOfDetails =
     "code text backend consumer_group name status topic scope member operation alarm kind reason part cause "
@@ -98,7 +98,6 @@ std::vector<std::pair<const MetricFamily*, std::string>> details_of(const Proble
 /// Only an explicit `warning` or `info` lowers a problem. A user's own severity or a template may page, and a
 /// disabled alert may have been replaced by a rule that reads quorumwatch_health.
 Severity severity_in_gauge(const Code& code, const Policy& policy) {
-  if (policy.is_left_to_rule(code)) return Severity::info;
   const auto label = policy.severity_label(code);
   return label == "warning" || label == "info" ? severity_of_label(label) : code.severity;
 }
@@ -113,7 +112,7 @@ std::span<const MetricFamily* const> families() {
 }
 
 RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& labels, const Episodes& episodes,
-                      const Policy& policy, SteadyTime now, WallTime wall) {
+                      const Policy& policy, const Deferrals& deferrals, SteadyTime now, WallTime wall) {
   auto round = std::make_shared<Round>();
   round->target = {.system = "", .name = "health of " + causes::describe(target)};
   round->number = ++rounds_;
@@ -160,8 +159,8 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
         of_problem.set("severity", policy.severity_label(*problem.code));
       if (!problem.precision.empty()) of_problem.set("precision", problem.precision);
       of_problem.set("text", describe_problem(episode, problem));
-      if (!problem.first_step.empty())
-        of_problem.set("first_step", shorten(problem.first_step, kMaxProblemText));
+      if (const auto step = first_step_of(problem, deferrals); !step.empty() && !problem.code->alert.empty())
+        of_problem.set("first_step", shorten(step, kMaxProblemText));
       const double size = problem.value.value_or(std::max(0.0, std::floor(seconds(wall - problem.since))));
       for (const auto& worsened : alerts_with_text(problem, episodes)) {
         auto of_text = of_problem;

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "daemon/alerting/health/consumer_history.hpp"
+#include "daemon/alerting/health/deferral.hpp"
 #include "daemon/alerting/health/episode.hpp"
 
 namespace qw::health {
@@ -16,7 +17,7 @@ class Gauges {
  public:
   /// `labels` are the target's. Without them, there is no quorumwatch_health.
   RoundPtr make(const TargetId& target, const std::optional<Labels>& labels, const Episodes& episodes,
-                const Policy& policy, SteadyTime now, WallTime wall);
+                const Policy& policy, const Deferrals& deferrals, SteadyTime now, WallTime wall);
 
   /// What the alerts without a problem code add to quorumwatch_health.
   void set_alert_levels(const Levels& levels) { of_alerts_ = levels; }

@@ -20,26 +20,24 @@ class CodeSet {
 /// Each of the codes in `reported` implies each of those in `others`.
 struct Implication {
   CodeSet reported, others;
-  Implied implied = Implied::symptom;
 };
 
 }  // namespace
 
-Implied implies(const Code& reported, const Code& other) {
+bool implies(const Code& reported, const Code& other) {
   using enum ProblemCode;
   // These take turns during one outage.
-  static constexpr CodeSet kSymptoms = {target_down,  quorum_lost,    no_majority,  no_leader,
+  static constexpr CodeSet kSymptoms = {target_down,  quorum_lost,    no_leader,
                                         commits_hang, writes_failing, reads_failing};
-  static constexpr CodeSet kOutage = {alarm_active, target_down,  quorum_lost,    no_majority,
-                                      no_leader,    commits_hang, writes_failing, reads_failing};
+  static constexpr CodeSet kOutage = {alarm_active, target_down,    quorum_lost,  no_leader,
+                                      commits_hang, writes_failing, reads_failing};
   static constexpr CodeSet kShardsOffline = {slots_unserved, partitions_leaderless, shards_leaderless,
                                              ranges_unavailable};
   static constexpr CodeSet kNoFailover = {failover_quorum_lost, sentinels_unreachable, sentinels_in_tilt};
 
   static constexpr Implication kImplications[] = {
       {kOutage, kSymptoms},
-      {kOutage, {writes_failing, reads_failing, locks_unavailable}, Implied::redundant},
-      {{writes_failing}, {target_down, quorum_lost, no_majority, commits_hang}, Implied::redundant},
+      {kOutage, {locks_unavailable}},
       {kOutage, kShardsOffline},
       {kOutage, kNoFailover},
       {kOutage,
@@ -52,29 +50,25 @@ Implied implies(const Code& reported, const Code& other) {
       {kShardsOffline, kNoFailover},
       {kShardsOffline, {under_min_isr}},
 
-      {kNoFailover, {failover_quorum_lost}},
-      {kNoFailover, {sentinels_unreachable, sentinels_in_tilt}, Implied::redundant},
+      {kNoFailover, kNoFailover},
 
-      {{split_brain}, {group_split, metadata_split}},
-      {{split_brain, identity_split, group_split, metadata_split}, {isolated_leader}},
+      {{split_brain, identity_split}, {isolated_leader}},
 
-      // The page and the warning for one cause.
-      {{probing_blocked, probing_at_risk}, {probing_blocked, probing_at_risk}, Implied::redundant},
-      {{link_failing, link_degraded}, {link_failing, link_degraded}, Implied::redundant},
-      {{monitor_isolated, host_partitioned}, {link_degraded}, Implied::redundant},
-      {{leader_disk_fault, disk_fault}, {leader_disk_fault, disk_fault}, Implied::redundant},
+      // The two levels of one cause.
+      {{probing_blocked, probing_at_risk}, {probing_blocked, probing_at_risk}},
+      {{link_failing, link_degraded}, {link_failing, link_degraded}},
+      {{monitor_isolated, host_partitioned}, {link_degraded}},
+      {{leader_disk_fault, disk_fault}, {leader_disk_fault, disk_fault}},
   };
 
-  auto out = Implied::no;
-  for (const auto& row : kImplications) {
-    if (row.reported.contains(reported) && row.others.contains(other)) out = std::max(out, row.implied);
-  }
-  return out;
+  return std::ranges::any_of(kImplications, [&](const Implication& row) {
+    return row.reported.contains(reported) && row.others.contains(other);
+  });
 }
 
 bool stands_for(const Problem& reported, const Problem& other) {
   if (reported.is_partial && !other.is_partial) return false;
-  return &reported == &other || implies(*reported.code, *other.code) != Implied::no;
+  return &reported == &other || implies(*reported.code, *other.code);
 }
 
 }  // namespace qw::health

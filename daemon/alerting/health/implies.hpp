@@ -3,15 +3,9 @@
 
 namespace qw::health {
 
-enum class Implied : std::uint8_t {
-  no,
-  symptom,    ///< it is hidden with `causes.explain`
-  redundant,  ///< it adds nothing, and is always hidden
-};
-
 /// Whether the alert for `reported` also tells a person about `other`. Both must concern the same target,
 /// and `reported` the same scope or the whole cluster.
-Implied implies(const Code& reported, const Code& other);
+bool implies(const Code& reported, const Code& other);
 
 /// Whether the alert of `reported` would report `other` too. A part never stands for the whole.
 bool stands_for(const Problem& reported, const Problem& other);

@@ -110,8 +110,10 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical, 
   problem.code = &code_of(*wording.code);
   problem.labels = labels_of_cause(cause);
   problem.since = cause.since;
-  for (const auto& affected : cause.affected)
+  for (const auto& affected : cause.affected) {
+    problem.affected.push_back(affected.target);
     problem.witnesses.insert(affected.members.begin(), affected.members.end());
+  }
   problem.text = fmt::format("{}{} {}", cause.summary, wording.effect, describe_affected(cause));
   problem.first_step = std::move(wording.first_step);
   problem.impact = problem.code->impact;

@@ -149,13 +149,6 @@ void find_lost_quorum(Survey& survey) {
     advise(problem, "Do not force a recovery unless a majority is permanently gone.");
     advise_first(problem, step);
   }
-  for (const auto* sample : survey.select(survey.metric_of(ProblemCode::no_majority), is_zero)) {
-    advise_first(
-        survey.add(ProblemCode::no_majority, sample,
-                   "no reachable node is in a partition with a majority, so writes to these nodes fail." +
-                       describe_down_members(survey)),
-        step_to_restore_quorum(survey, ""));
-  }
 }
 
 std::string step_without_leader(Survey& survey, std::string_view scope) {

@@ -14,7 +14,6 @@ Severity severity_of_label(std::string_view label) {
 }
 
 Severity Policy::severity_of(const Code& code) const {
-  if (is_left_to_rule(code)) return Severity::info;
   if (!alerts.empty() && !alerts.contains(&code)) return std::min(code.severity, severity_of(code.alert));
   return severity_of_label(severity_label(code));
 }

@@ -28,7 +28,6 @@ struct Policy {
   std::map<std::string, Severity, std::less<>> severities;
   /// The loaded alerts that have no problem code. `is_prompt` means a `for` of at most 5 minutes.
   std::map<std::string, Alert, std::less<>> plain_alerts;
-  bool explain = false;           ///< `causes.explain`
   bool keep_without_data = true;  ///< `rules.no_data`
   std::string machine;            ///< the name of the daemon's machine, for texts; empty in a replay
   /// Whether `alerting.relabel` drops an alert with these labels. May be null.
@@ -36,14 +35,7 @@ struct Policy {
   /// Whether another daemon reaches a `one_node` target that this daemon does not. May be null.
   std::function<bool(const TargetId&)> is_relieved;
 
-  bool has_alert(const Code& code) const {
-    return alerts.contains(&code) || (alerts.empty() && !is_left_to_rule(code));
-  }
-  /// Whether the loaded rule of this alert compares the measurement itself, as those up to 0.5.0 do. That
-  /// rule then decides the alert and the target's state alone.
-  bool is_left_to_rule(const Code& code) const {
-    return code.is_measured() && !alerts.contains(&code) && severities.contains(code.alert);
-  }
+  bool has_alert(const Code& code) const { return alerts.empty() || alerts.contains(&code); }
   std::string_view severity_label(const Code& code) const;
   Severity severity_of(const Code& code) const;
   /// The highest that views may show. The problem of a disabled alert is only a warning.

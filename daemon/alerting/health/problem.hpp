@@ -57,11 +57,12 @@ struct Code {
   Impact impact = Impact::degraded;
   Severity severity = Severity::warning;  ///< of the shipped rule
   Group group = Group::none;
-  double wait = 0;      ///< seconds until it is reported, before the allowances of waits.cpp
-  double calm = 0;      ///< seconds of recovery until it ends; if 0, separate occurrences are unrelated
-  bool recurs = false;  ///< a page that its third occurrence raises, as it does a warning
-  double period = 0;    ///< seconds for which its signal reports a past event, which a restart forgets
-  double shortest = 0;  ///< seconds from its start for which it stays reported, even if it has ended
+  double wait = 0;         ///< seconds until it is reported, before the allowances of waits.cpp
+  double calm = 0;         ///< seconds of recovery until it ends; if 0, separate occurrences are unrelated
+  bool recurs = false;     ///< its third occurrence raises it, although it has the timers of a page
+  bool is_severe = false;  ///< a warning with the timers of a page
+  double period = 0;       ///< seconds for which its signal reports a past event, which a restart forgets
+  double shortest = 0;     ///< seconds from its start for which it stays reported, even if it has ended
   /// Decides about an open problem that a round lacks (judgement.hpp). Null for a cause.
   Judgement (*judge)(const Problem& open, Survey& survey) = nullptr;
   bool needs_history = false;  ///< the first rounds after a restart cannot show it
@@ -71,9 +72,10 @@ struct Code {
   std::string_view metric = {};
 
   bool is_measured() const { return !metric.empty(); }
+  bool has_timers_of_page() const { return severity == Severity::critical || is_severe; }
   /// Whether separate occurrences add up on the clock of its episode. The warning about a cause shares an
   /// episode with its page, for which its time must not count.
-  bool adds_up() const { return calm > 0 && (group != Group::cause || severity == Severity::critical); }
+  bool adds_up() const { return calm > 0 && (group != Group::cause || has_timers_of_page()); }
 };
 
 /// Within a group, the most specific code comes first.
@@ -146,9 +148,10 @@ struct Problem {
   std::string first_step;
   /// Of a split brain: one line for each side, with the facts in which they differ.
   std::string sides = {};
-  std::optional<double> value;      ///< its size, for rules; by default the problem's age
-  std::string metric;               ///< the metric that shows it
-  std::set<std::string> witnesses;  ///< the members that a cause has affected, or the sides of a split
+  std::optional<double> value;          ///< its size, for rules; by default the problem's age
+  std::string metric;                   ///< the metric that shows it
+  std::set<std::string> witnesses;      ///< the members that a cause has affected, or the sides of a split
+  std::vector<TargetId> affected = {};  ///< the targets of a cause
   double lasted = 0;              ///< seconds without a break; a finder sets it if the signal knows the start
   bool is_recurring = false;      ///< it has come and gone before it was found
   bool awaits_diagnosis = false;  ///< the next rounds may show that the daemon is isolated

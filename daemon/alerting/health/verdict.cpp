@@ -102,12 +102,15 @@ struct Verdict::Impl {
   bool update(const TargetId& id, Step step, const Survey* survey);
   static void begin_watching(Subject& target, SteadyTime at);
   bool update_causes();
+  void update_deferral(const TargetId& id);
   void check_invariants(const TargetId& id, const Episodes& episodes, const Problem* blinding);
 
   Policy policy;
   causes::Causes causes;
   bool causes_changed = false;
   Symptoms symptoms;
+  Deferrals deferrals, of_rivals;
+  bool deferrals_changed = false;
   Blindness blindness;
   Subjects subjects;
   std::map<TargetId, LagBounds> lag_bounds;
@@ -143,7 +146,26 @@ bool Verdict::Impl::update(const TargetId& id, Step step, const Survey* survey) 
   const bool changed = reported_in(*next) != reported_in(*subject.episodes);
   subject.episodes = std::move(next);
   unpublished.insert(id);
+  update_deferral(id);
   return changed;
+}
+
+void Verdict::Impl::update_deferral(const TargetId& id) {
+  const auto subject = subjects.find(id);
+  auto next = subject == subjects.end() ? "" : deferral_of(id, *subject->second.episodes);
+  if (next.empty() && of_rivals.contains(id)) next = of_rivals.at(id);
+  const auto known = deferrals.find(id);
+  if (known == deferrals.end() ? next.empty() : known->second == next) return;
+
+  if (next.empty()) {
+    deferrals.erase(known);
+  } else {
+    deferrals[id] = std::move(next);
+  }
+  deferrals_changed = true;
+  for (const auto& changed : {id, TargetId()}) {
+    if (subjects.contains(changed)) unpublished.insert(changed);
+  }
 }
 
 /// The signals of a new probe have no history, as after a restart.
@@ -187,6 +209,9 @@ void Verdict::on_causes(causes::Causes causes) {
 }
 
 void Verdict::on_symptoms(RoundPtr series) {
+  auto rivals = std::exchange(impl_->of_rivals, series ? find_rival_leaders(*series) : Deferrals());
+  rivals.insert(impl_->of_rivals.begin(), impl_->of_rivals.end());
+  for (const auto& [id, deferral] : rivals) impl_->update_deferral(id);
   impl_->symptoms.update(std::move(series));
 }
 
@@ -238,7 +263,7 @@ bool Verdict::on_round(const Round& round) {
   if (is_relieved) target.memory.failed_rounds = 0;
   find_problems(survey, target.memory);
   find_consumer_pages(survey, target.consumers, *target.episodes, self.policy);
-  demote_unused_consumers(survey, target.consumers, *target.episodes, self.policy);
+  demote_unused_consumers(survey, target.consumers, *target.episodes);
   if (target.gauges.set_consumers(find_consumers_in_use(survey, target.consumers)))
     self.unpublished.insert(round.target);
   cap_problems(survey.found(), *target.episodes, self.policy);
@@ -277,7 +302,8 @@ bool Verdict::on_round(const Round& round) {
     return find_excuse(problem, own, diagnosis, self.policy);
   };
   const bool changed = self.update(round.target, std::move(step), &survey);
-  return self.update_causes() || changed;
+  const bool causes_changed = self.update_causes();
+  return std::exchange(self.deferrals_changed, false) || causes_changed || changed;
 }
 
 void Verdict::on_pause(Nanoseconds pause) {
@@ -310,6 +336,7 @@ void Verdict::forget_if(const std::function<bool(const TargetId&)>& is_gone) {
     if (entry.first.name.empty() || !is_gone(entry.first)) return false;
     withdraw(entry.first);
     impl_->blindness.forget(entry.first);
+    if (impl_->deferrals.erase(entry.first) > 0) impl_->unpublished.insert(TargetId());
     return true;
   });
   // Without a target, no round would end the causes.
@@ -325,14 +352,14 @@ std::vector<RoundPtr> Verdict::take_series(SteadyTime now) {
   for (const auto& id : std::exchange(impl_->unpublished, {})) {
     const auto found = impl_->subjects.find(id);
     if (found == impl_->subjects.end()) {
-      out.push_back(Gauges().make(id, std::nullopt, {}, impl_->policy, now, impl_->wall));
+      out.push_back(Gauges().make(id, std::nullopt, {}, impl_->policy, {}, now, impl_->wall));
       continue;
     }
     auto& subject = found->second;
     subject.published = std::max(subject.published, now);
     subject.gauges.set_alert_levels(impl_->alert_levels.contains(id) ? impl_->alert_levels.at(id) : Levels());
-    out.push_back(subject.gauges.make(id, subject.labels, *subject.episodes, impl_->policy, subject.published,
-                                      impl_->wall));
+    out.push_back(subject.gauges.make(id, subject.labels, *subject.episodes, impl_->policy, impl_->deferrals,
+                                      subject.published, impl_->wall));
   }
   return out;
 }
@@ -347,7 +374,12 @@ Problems Verdict::problems_of(const TargetId& target) const {
              (problem.stage == Stage::reported || problem.state != State::healthy);
     });
   }
+  for (auto& problem : out) problem.first_step = std::string(first_step_of(problem, impl_->deferrals));
   return out;
+}
+
+const Deferrals& Verdict::deferrals() const {
+  return impl_->deferrals;
 }
 
 std::span<const ConsumersInUse::value_type> Verdict::consumers_in_use(const TargetId& target) const {
@@ -390,6 +422,7 @@ void Verdict::restore(std::vector<Episode> episodes) {
   for (auto& [id, all] : restored) {
     impl_->subjects[id].episodes = std::make_shared<const Episodes>(std::move(all));
     impl_->unpublished.insert(id);
+    impl_->update_deferral(id);
   }
 }
 

@@ -25,7 +25,7 @@ class Verdict {
   void on_symptoms(RoundPtr series);
   /// The round with the lag that was known before its probe was created. Call it before on_round().
   RoundPtr continue_lag(const RoundPtr& round);
-  /// In order of time. Returns whether a problem began or ceased to be reported.
+  /// In order of time. Returns whether a problem began or ceased to be reported, or a deferral has changed.
   bool on_round(const Round& round);
   /// The daemon was suspended. That time is neither failing nor healthy, and a long pause expires the
   /// problems.
@@ -42,6 +42,8 @@ class Verdict {
   /// Of all targets and causes, worst first.
   Problems problems() const;
   Problems problems_of(const TargetId& target) const;
+  /// They also apply to the alerts that have no problem code.
+  const Deferrals& deferrals() const;
   /// The consumers that have lost messages, and whether each is in use. Valid until the next round.
   std::span<const ConsumersInUse::value_type> consumers_in_use(const TargetId& target) const;
 

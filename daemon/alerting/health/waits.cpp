@@ -62,7 +62,7 @@ void allow_own_failover(Problem& problem, Survey& survey, double longest) {
     if (operation != "write" || survey.select(metric::kServiceChecked, "operation", operation).empty())
       wait_at_least(problem, longest, WaitReason::failover);
   }
-  if (has_code(problem, {quorum_lost, no_majority, no_leader, lock_not_held}) && scope.empty() &&
+  if (has_code(problem, {quorum_lost, no_leader, lock_not_held}) && scope.empty() &&
       survey.has_completed("write"))
     wait_at_least(problem, kWaitWhileServing, WaitReason::still_serving);
 }
@@ -72,10 +72,9 @@ void allow_external_failover(Problem& problem, const Round& round) {
   using enum ProblemCode;
   const auto failover = round.facts->traits.external_failover_time;
   const bool is_symptom =
-      round.success
-          ? has_code(problem, {commits_hang, no_majority, quorum_lost, slots_unserved, partitions_leaderless,
-                               shards_leaderless, under_min_isr, ranges_unavailable})
-          : has_code(problem, {target_down, target_unobserved, writes_failing, reads_failing});
+      round.success ? has_code(problem, {commits_hang, quorum_lost, slots_unserved, partitions_leaderless,
+                                         shards_leaderless, under_min_isr, ranges_unavailable})
+                    : has_code(problem, {target_down, target_unobserved, writes_failing, reads_failing});
   if (failover && is_symptom)
     wait_at_least(problem, seconds(*failover) + kConfirmation, WaitReason::failover);
 }
@@ -107,12 +106,12 @@ void set_waits(Problems& problems, const WaitContext& context, const Policy& pol
         problem.labels.get("alarm") == "memory")
       problem.wait = kWaitForMemoryAlarm;
     // The diagnosis of the path takes a few rounds.
-    if (code.id == ProblemCode::packet_loss && policy.explain) problem.wait = kHoldOfWarnings;
+    if (code.id == ProblemCode::packet_loss) problem.wait = kHoldOfWarnings;
     if (code.impact == Impact::outage && !code.is_measured() && problem.labels.get("scope").empty())
       longest = std::max(longest, problem.wait);
 
     // A warning is due in the round that is nearest to its wait, so that a long interval does not delay it.
-    if (code.severity == Severity::warning) problem.wait -= std::min(context.interval / 2, problem.wait / 10);
+    if (!code.has_timers_of_page()) problem.wait -= std::min(context.interval / 2, problem.wait / 10);
     if (problem.impact != code.impact) wait_at_least(problem, kWaitWhenBlind, WaitReason::blindness);
     if (const auto wait = policy.wait_of(code)) set_wait(problem, *wait, WaitReason::overridden);
   }

@@ -38,6 +38,7 @@ void Pipeline::on_round(const RoundPtr& measured, SteadyTime now) {
   if (update.series) verdict.on_symptoms(update.series);
   const bool verdict_changed = verdict.on_round(*round);
   publish_verdict(round->finished);
+  if (verdict_changed) health_ = nullptr;
   if (verdict_changed) hurry(rules::groups_of_verdict(engine_), now);
   if (verdict_changed && hooks_.on_verdict_changed) hooks_.on_verdict_changed();
 
@@ -121,7 +122,6 @@ void Pipeline::forget_unprobed() {
 }
 
 void Pipeline::configure(Configuration next, SteadyTime now) {
-  finder_.set_explain(next.settings.explain);
   engine_.replace(std::move(next.groups), next.settings, time_of(now));
   schedule_.set_groups(engine_, now);
 
@@ -178,6 +178,7 @@ std::map<std::string, SteadyTime> Pipeline::absences(const TargetId& target, Nan
 void Pipeline::restore(rules::SavedState state, SteadyTime now) {
   restore_episodes(state);
   engine_.restore(std::move(state), time_of(now));
+  health_ = nullptr;
   for (const auto& target : elsewhere_) {
     unplaced_[target] = engine_.view().save(time_of(now), target);
     engine_.let_go(target, time_of(now));
@@ -194,6 +195,7 @@ void Pipeline::inherit(rules::SavedState state) {
   restore_episodes(state);
   engine_.inherit(std::move(state));
   forget_unprobed();
+  health_ = nullptr;
 }
 
 std::optional<rules::SavedState> Pipeline::extract_unplaced(const TargetId& target, SteadyTime now) {
@@ -220,7 +222,11 @@ const std::shared_ptr<const rules::DataHealth>& Pipeline::data_health() {
   made->since = time_of(started_);
   made->paused = std::chrono::floor<std::chrono::milliseconds>(paused_).count();
   made->targets.reserve(targets_.size());
-  for (const auto& [id, target] : targets_) made->targets.push_back(target.health(id));
+  const auto& deferrals = engine_.verdict().deferrals();
+  for (const auto& [id, target] : targets_) {
+    auto& health = made->targets.emplace_back(target.health(id));
+    if (const auto found = deferrals.find(id); found != deferrals.end()) health.deferral = found->second;
+  }
   return health_ = std::move(made);
 }
 

@@ -18,8 +18,8 @@ bool is_of(const ActiveAlert& alert, const promql::Source::Series& series) {
 
 bool is_optional_metric(std::string_view name) {
   return name.starts_with(metric::kThresholdPrefix) || name.starts_with(metric::kCause) ||
-         name == metric::kExplained || name.starts_with(metric::kFoldedPrefix) || name == "ALERTS" ||
-         name.starts_with(metric::kProblem) || name == metric::kHealth;
+         name.starts_with(metric::kFoldedPrefix) || name == "ALERTS" || name.starts_with(metric::kProblem) ||
+         name == metric::kHealth;
 }
 
 }  // namespace

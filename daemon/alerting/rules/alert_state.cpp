@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "daemon/alerting/health/alerts.hpp"
+#include "daemon/alerting/health/deferral.hpp"
 #include "daemon/alerting/health/policy.hpp"
 #include "daemon/core/model/alert.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -22,6 +23,10 @@ bool is_withheld(const std::vector<RuleSelector>& selectors, const TargetHealth&
          target.names->contains(metric::kSplitBrainUnchecked);
 }
 
+bool presents_problem(const std::vector<RuleSelector>& selectors) {
+  return !selectors.empty() && selectors.front().name() == metric::kProblem;
+}
+
 /// Long enough for a listing that runs beside the probe rounds to time out.
 constexpr Millis kSettingsWatched = 90 * 1000;
 
@@ -29,7 +34,7 @@ constexpr Millis kSettingsWatched = 90 * 1000;
 /// probe rounds show them, so `for` says nothing about how long they take to reappear.
 bool is_about_settings(const std::vector<RuleSelector>& selectors) {
   constexpr std::string_view kMetrics[] = {metric::kTargetIncomplete, "quorumwatch_members_discovery_failed",
-                                           "quorumwatch_postgres_hidden", metric::kRttMethodDegraded};
+                                           metric::kRttMethodDegraded};
   return !selectors.empty() && std::ranges::find(kMetrics, selectors.front().name()) != std::end(kMetrics);
 }
 
@@ -166,6 +171,27 @@ Result<void> AlertStates::update(std::vector<Candidate> candidates, Millis at, s
   return {};
 }
 
+void AlertStates::defer_first_steps(const DataHealth& health) {
+  // The verdict defers its own texts.
+  if (presents_problem(*selectors_) || health::topic_of_alert(rule_->name) == health::Topic::split_brain)
+    return;
+  for (auto& entry : alerts_) {
+    const auto step = entry.alert->annotations.get("first_step");
+    if (step.empty() || entry.alert->target.empty() || entry.alert->state == AlertState::inactive) continue;
+    const auto targets = targets_of(health, entry.alert->system, entry.alert->target);
+    const auto deferral = targets.empty() ? std::string_view() : targets.front().deferral;
+    const bool is_deferred = health::is_deferral(step);
+    if (step == deferral || (deferral.empty() && !is_deferred)) continue;
+
+    if (!is_deferred) entry.own_step = std::make_shared<const std::string>(step);
+    // A restored alert has no step of its own until its annotations are expanded again.
+    const auto own_step = entry.own_step ? std::string_view(*entry.own_step) : kGeneralFirstStep;
+    auto alert = *entry.alert;
+    alert.annotations.set("first_step", deferral.empty() ? own_step : deferral);
+    entry.alert = std::make_shared<const ActiveAlert>(std::move(alert));
+  }
+}
+
 /// The samples from before a pause are still selected after it, but the pause must not count towards `for`.
 void AlertStates::discount_pause(Millis paused) {
   const auto pause = paused - std::exchange(paused_, paused).value_or(paused);
@@ -195,7 +221,10 @@ void AlertStates::take(Entry& entry, Candidate& candidate, Millis at) {
     ++transitions_;
   }
   alert.value = candidate.value;
-  if (!candidate.same_annotations) alert.annotations = std::move(candidate.annotations);
+  if (!candidate.same_annotations) {
+    alert.annotations = std::move(candidate.annotations);
+    entry.own_step = nullptr;
+  }
   alert.system = std::move(candidate.system);
   alert.target = std::move(candidate.target);
   present(alert, at);
@@ -273,8 +302,7 @@ bool AlertStates::is_unknown(ActiveAlert& alert, DataGap& gap, Millis at, const 
                              const Look& look, const Lasted& lasted) const {
   // The verdict itself keeps a problem until there is evidence of its end. An expired alert keeps its start
   // while the verdict confirms the problem again.
-  if (!selectors_->empty() && selectors_->front().name() == metric::kProblem)
-    return alert.is_expired && is_too_new(alert, health.since, at);
+  if (presents_problem(*selectors_)) return alert.is_expired && is_too_new(alert, health.since, at);
   if (!asks_for_absence_) gap.update(at, lacks_data(alert, health, look));
   if (gap.is_open()) {
     // No page is endless, and the events that a rule counts over a range do not stay recent.

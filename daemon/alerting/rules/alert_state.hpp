@@ -53,6 +53,10 @@ inline constexpr Millis kResolvedRetention = 15 * 60 * 1000;
 /// as long as the rule looks back or waits: what it takes to raise it, it takes to deny it.
 inline constexpr Millis kLeastWatched = 60 * 1000;
 
+/// For an alert whose own first step is not known.
+inline constexpr std::string_view kGeneralFirstStep =
+    "Open the alert's link for the details and the next steps.";
+
 /// A target of the configuration, and whether its last round gave data.
 struct TargetHealth {
   std::string system;
@@ -63,6 +67,8 @@ struct TargetHealth {
   /// When its first round ended, in this process and under its present configuration: whatever counts from a
   /// first look counts from then. Nothing: it has had none yet.
   std::optional<Millis> watched_since = 0;
+  /// While it has a split brain: the first step that replaces that of its alerts.
+  std::string deferral = {};
 };
 
 /// What is known about the data behind a cycle.
@@ -104,11 +110,16 @@ class AlertStates {
   Result<void> update(std::vector<Candidate> candidates, Millis at, std::size_t limit,
                       const DataHealth* health, const Look& look = nullptr, const Lasted& lasted = nullptr);
 
+  /// Gives the alerts about a target that has a split brain its deferral, and the others their own first
+  /// step.
+  void defer_first_steps(const DataHealth& health);
+
   struct Entry {
     ActiveAlertPtr alert;
     std::shared_ptr<const Labels> source;  ///< of the result that it came from; null: not known
     bool incomplete = false;
     DataGap gap;
+    std::shared_ptr<const std::string> own_step;  ///< null unless a deferral has replaced it
     struct Series {
       DerivedSeriesPtr pending, firing, for_state, unknown;
     };

@@ -66,7 +66,7 @@ std::optional<std::size_t> position_of(const AlertStates& states, const Labels& 
 /// Stands in for an annotation whose queries did not finish in time.
 std::string static_annotation(std::string_view name, const Rule& rule, const AlertStates::Candidate& alert) {
   if (name == "summary") return rule.name;
-  if (name == "first_step") return "Open the alert's link for the details and the next steps.";
+  if (name == "first_step") return std::string(kGeneralFirstStep);
   if (name != "description") return "";
   return (alert.target.empty() ? "" : fmt::format("{} {}: ", alert.system, alert.target)) +
          "quorumwatch could not prepare the details of this alert in time.";

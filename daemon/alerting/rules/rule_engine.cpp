@@ -9,6 +9,8 @@
 #include "daemon/alerting/rules/saved_consumers.hpp"
 #include "daemon/alerting/rules/saved_episodes.hpp"
 #include "daemon/alerting/rules/saved_lag.hpp"
+#include "daemon/alerting/rules/saved_problems.hpp"
+#include "daemon/alerting/rules/state_migration.hpp"
 #include "daemon/alerting/rules/verdict_link.hpp"
 
 namespace qw::rules {
@@ -292,7 +294,8 @@ SavedState AlertView::save(Millis now, const TargetId& target) const {
 
 void RuleEngine::adopt(SavedState state, const TargetId& target) {
   for (auto& rule : state.rules) keep_those_of(target, rule.alerts);
-  restore_problems(*this, state, settings_);
+  migrate_state(state, *this, settings_);
+  restore_problems(*verdict_, state);
   for (auto& rule : state.rules) {
     if (rule.alerts.empty()) continue;
     if (const auto [group, i] = find_saved_rule(groups_, rule); group)
@@ -304,7 +307,8 @@ void RuleEngine::adopt(SavedState state, const TargetId& target) {
 }
 
 void RuleEngine::inherit(SavedState state) {
-  restore_problems(*this, state, settings_);
+  migrate_state(state, *this, settings_);
+  restore_problems(*verdict_, state);
   for (auto& rule : state.rules) {
     const auto [group, i] = find_saved_rule(groups_, rule);
     if (group == nullptr || rule.alerts.empty()) continue;
@@ -332,7 +336,8 @@ bool RuleEngine::is_handed_over(const Labels& alert) const {
 }
 
 void RuleEngine::restore(SavedState state, Millis now) {
-  restore_problems(*this, state, settings_);
+  migrate_state(state, *this, settings_);
+  restore_problems(*verdict_, state);
   Known known;
   for (auto& rule : state.rules) {
     known.emplace(std::tuple(std::move(rule.group), std::move(rule.rule), std::move(rule.labels)),

@@ -202,6 +202,7 @@ ActiveGroup::Prepared ActiveGroup::prepare_alerts(std::size_t rule,
   const auto lasted = [&](const ActiveAlert& alert) { return sources.longest_duration(alert); };
   const auto updated = states->update(std::move(candidates), at_, group_.limit,
                                       settings_.keep_without_data ? &health : nullptr, look, lasted);
+  states->defer_first_steps(health);
   Prepared out;
   if (updated) {
     out.samples = states->write(families_);

@@ -22,7 +22,6 @@ struct GroupSettings {
   std::string
       machine;  ///< the `host` annotation of built-in alerts about the daemon's own machine; may be empty
   bool keep_without_data = true;  ///< no data is not resolved
-  bool explain = false;           ///< `causes.explain`
 };
 
 /// How a rule fared in its last evaluation.

@@ -12,8 +12,6 @@
 namespace qw::rules {
 namespace {
 
-/// Its annotation has a line of numbers for each consumer. A later release may append further numbers.
-constexpr std::string_view kHistoryRecord = "consumer_history";
 constexpr std::size_t kHistoryFields = 11;
 
 enum HistoryFlag : std::uint8_t {
@@ -95,30 +93,6 @@ void unpack_consumers(const SavedRule& saved, health::Verdict& into) {
       if (const auto history = unpack_history(line)) histories.push_back(*history);
     }
     into.restore_consumers({record.system, record.target}, std::move(histories));
-  }
-}
-
-void keep_pages_of_lost_messages(const SavedState& state, health::Verdict& into) {
-  std::map<TargetId, std::vector<std::uint64_t>> paging;
-  for (const auto& saved : state.rules) {
-    if (saved.rule != "QuorumwatchMessagesLost") continue;
-    for (const auto& alert : saved.alerts) {
-      if (alert.state != AlertState::firing || alert.labels.get("severity") != "critical") continue;
-      paging[{alert.system, alert.target}].push_back(
-          consumer_key(alert.labels.get("consumer_group"), alert.labels.get("topic")));
-    }
-  }
-  const auto known = into.consumers();
-  for (const auto& [target, keys] : paging) {
-    const auto found = known.find(target);
-    std::vector<health::ConsumerHistory> histories;
-    for (const auto key : keys) {
-      const auto* const history = found == known.end() ? nullptr : health::find_history(found->second, key);
-      auto& kept = histories.emplace_back(history != nullptr ? *history : health::ConsumerHistory());
-      kept.key = key;
-      kept.has_recurred = true;
-    }
-    into.restore_consumers(target, std::move(histories));
   }
 }
 

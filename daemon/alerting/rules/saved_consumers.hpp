@@ -6,13 +6,12 @@
 
 namespace qw::rules {
 
-/// Adds one record for each target. Earlier releases skip it, because its name is no problem code.
+/// Its annotation has a line of numbers for each consumer. A later release may append further numbers.
+inline constexpr std::string_view kHistoryRecord = "consumer_history";
+
+/// Adds one record for each target.
 void pack_consumers(const std::map<TargetId, health::ConsumerHistories>& histories, Millis now,
                     SavedRule& into);
 void unpack_consumers(const SavedRule& saved, health::Verdict& into);
-
-/// A consumer whose page about lost messages was saved counts as in use, so that the page stays. Up to 0.6.0,
-/// no history was saved with it.
-void keep_pages_of_lost_messages(const SavedState& state, health::Verdict& into);
 
 }  // namespace qw::rules

@@ -2,7 +2,7 @@
 #include "daemon/alerting/health/lag_bounds.hpp"
 #include "daemon/alerting/rules/state_file.hpp"
 
-/// The bounds of lag are saved among the problems, under codes that earlier releases ignore.
+/// The bounds of lag are saved among the problems, under names that are no problem codes.
 namespace qw::rules {
 
 void pack_lag(const std::map<TargetId, health::LagBounds>& bounds, Millis now, SavedRule& into);

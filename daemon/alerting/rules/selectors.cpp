@@ -92,8 +92,7 @@ bool asks_for_absence(const Expr& expr) {
   });
   for (const auto& selector : selectors_of(expr)) {
     asks = asks || selector.name() == "up" || selector.name() == "probe_success" ||
-           selector.name() == metric::kProbeSuccess || selector.name() == metric::kCause ||
-           selector.name() == metric::kCauseLevel;
+           selector.name() == metric::kProbeSuccess || selector.name() == metric::kCause;
   }
   return asks;
 }

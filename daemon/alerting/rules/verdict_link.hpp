@@ -18,10 +18,4 @@ void update_policy(RuleEngine& engine, const GroupSettings& settings);
 void publish_verdict(RuleEngine& engine, store::Store& store, SteadyTime now);
 std::vector<std::size_t> groups_of_verdict(const RuleEngine& engine);
 
-/// The problems as pending alerts of a rule that does not exist, which earlier releases ignore. In this form
-/// they are saved, handed over and copied with the alerts.
-SavedRule pack_problems(std::span<const std::shared_ptr<const health::Episodes>> state, Millis now);
-/// Continues the problems in `state`. In the state of an earlier release, the alerts stand for them.
-void restore_problems(RuleEngine& engine, const SavedState& state, const GroupSettings& settings);
-
 }  // namespace qw::rules

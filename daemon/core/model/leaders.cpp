@@ -68,7 +68,7 @@ bool has_no_leader_role(const LeadershipRow& row) {
 }
 
 std::string split_brain(const LeadershipRow& row) {
-  if (is_set(row.unfenced) && has_no_leader_role(row)) return "separate partitions are accepting writes";
+  if (is_set(row.unfenced) && has_no_leader_role(row)) return "separate partitions can accept writes";
   const auto how_many = row.leaders.value_or(0) > 2 ? fmt::format("{:.0f}", *row.leaders) : "two";
   if (is_set(row.unfenced)) {
     return fmt::format("{} leaders at once, {} accepting writes{}", how_many,

@@ -5,12 +5,12 @@
 namespace qw {
 
 /// The kinds of problem, in the order of their table in daemon/alerting/health/codes.cpp. The names are label
-/// values and are stored, so they never change.
+/// values and are stored, so a removed name needs a row in
+/// daemon/alerting/rules/state_migration.cpp.
 enum class ProblemCode : std::uint8_t {
   alarm_active,
   target_down,
   quorum_lost,
-  no_majority,
   no_leader,
   commits_hang,
   writes_failing,
@@ -33,8 +33,6 @@ enum class ProblemCode : std::uint8_t {
   sentinels_in_tilt,
   split_brain,
   identity_split,
-  group_split,
-  metadata_split,
   isolated_leader,
   diverged_writes,
   cluster_reset,
@@ -68,7 +66,6 @@ enum class ProblemCode : std::uint8_t {
   own_clock_outlier,
   heavy_packet_loss,
   packet_loss,
-  backlog,
   missing_members,
   monitor_isolated,
   probing_blocked,

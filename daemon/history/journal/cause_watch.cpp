@@ -55,8 +55,6 @@ Event event_of_cause(const causes::Cause& cause, WallTime at) {
   if (!cause.host.empty()) event.evidence.emplace_back("host", cause.host);
   if (!cause.peer.empty()) event.evidence.emplace_back("peer", cause.peer);
   event.evidence.emplace_back(kFaultEvidence, cause.incident);
-  // The released name. Its value still opens the incident.
-  event.evidence.emplace_back("incident", cause.incident);
   if (std::ranges::any_of(cause.affected, &causes::Affected::can_damage))
     event.evidence.emplace_back("can_damage", "1");
   event.evidence.emplace_back("episode", std::to_string(cause.episodes));

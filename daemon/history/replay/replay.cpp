@@ -53,7 +53,6 @@ Result<Outcome> play_within(const Focus* focus, Budget budget, const Read& read,
                             std::vector<std::vector<rules::RuleGroup>> rules, rules::GroupSettings settings,
                             const std::stop_token& stop, const Tunings& tunings, const OnRound& on_round,
                             const OnAlerts& on_alerts) {
-  settings.explain = tunings.explain;
   std::list<RuleThread> tried;
   Outcome out;
   for (auto& groups : rules) {

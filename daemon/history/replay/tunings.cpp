@@ -6,7 +6,7 @@
 namespace qw::replay {
 
 Tunings tunings_of(const config::Config& config) {
-  Tunings out{.by_target = {}, .others = config.default_tuning, .explain = config.causes.explain};
+  Tunings out{.by_target = {}, .others = config.default_tuning};
   for (const auto& target : config.targets) out.by_target.emplace(id_of(target), target.common.tuning);
   return out;
 }

@@ -13,8 +13,7 @@ namespace qw::replay {
 /// not recorded, so one recording can be replayed with different values.
 struct Tunings {
   std::map<TargetId, TuningPtr> by_target;
-  TuningPtr others;      ///< for recorded targets that are not in the configuration
-  bool explain = false;  ///< `causes.explain`
+  TuningPtr others;  ///< for recorded targets that are not in the configuration
   /// For recorded targets that `group_by` discovered; may be null.
   using Lookup = std::function<std::optional<TuningPtr>(const TargetId&)>;
   std::shared_ptr<const Lookup> of_discovered = nullptr;

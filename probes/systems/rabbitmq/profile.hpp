@@ -1,12 +1,10 @@
 #pragma once
-#include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/system_profile.hpp"
 
 namespace qw::profiles::rabbitmq {
 
 inline constexpr ProblemProfile kProblems[] = {
-    {.code = ProblemCode::metadata_split,
-     .metric = metric::kRabbitmqMetadataSplit,
+    {.code = ProblemCode::split_brain,
      .first_step = "Check which partition has the clients, and choose the one to keep. Drain the classic "
                    "queues of the other partition before you reconnect or restart its nodes."}};
 

@@ -52,7 +52,7 @@ class Galera(MysqlCluster):
         until(self.is_fully_meshed, PATIENCE, "each node to be connected to both peers")
         self.lab("cut", "galera-3")
         daemon.expect_text(f"{third}:3306: member responds but is not serving clients: [a-z ]*in a minority")
-        daemon.expect_values("q_mysql_primary_components", 1)
+        daemon.expect_values("q_quorum_failures_tolerated", 0)
         daemon.expect_alert("MemberNotServing", third)
         daemon.expect_alert("QuorumAtRisk")
         # The majority refuses writes too, until it has agreed on its new members.
@@ -60,16 +60,13 @@ class Galera(MysqlCluster):
         self.assertRaises(ask.NotReady, sql, third, WRITE)
         self.assertEqual((daemon.fired(), daemon.values("q_leaders")), (set(), []))
         sql(third, "SET GLOBAL wsrep_provider_options = 'pc.bootstrap=YES'")
-        daemon.expect_values("q_mysql_primary_components and on () count(q_member_serving == 1) == 3", 2)
+        daemon.expect_values("count(q_member_serving == 1)", 3)
         daemon.expect_alert("SplitBrain")
-        daemon.expect_alert("GroupSplit")
-        daemon.expect_text("separate partitions are accepting writes")
+        daemon.expect_text("each partition can accept writes")
         self.assert_metrics_are_sound(daemon)
         for name in ("galera-3", "galera-2"):
             self.lab("kill", name)
         daemon.expect_alert("QuorumLost")
-        daemon.expect_values("q_mysql_primary_components", 0)
-        daemon.expect_alert("NoMajority")
 
 
 if __name__ == "__main__":

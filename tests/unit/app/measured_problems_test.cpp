@@ -217,51 +217,28 @@ TEST(MeasuredProblems, EveryConsumerGroupPagesBeyondTheCap) {
   EXPECT_EQ(std::ranges::count(problems, "payments on t", &health::Problem::subject), 1);
 }
 
-TEST(MeasuredProblems, ARuleThatComparesTheMeasurementDecidesAlone) {
+TEST(MeasuredProblems, APlainRuleDefersItsFirstStepDuringASplitBrain) {
+  static constexpr auto kSplit = gauge(metric::kSplitBrain);
   Installation site(rules::read_rule_file(R"(groups:
-- name: copy
+- name: own
   rules:
-  - {alert: QuorumwatchReplicationLag, expr: quorumwatch_replication_lag_seconds > 150, labels: {severity: warning}}
+  - {alert: QuorumwatchOwn, expr: quorumwatch_replication_lag_seconds > 0, annotations: {first_step: Restart it.}}
 )",
-                                          "copy.yml")
+                                          "own.yml")
                         .groups);
-  double lag = 100;
-  site.measure = [&lag](Samples& out) { out.add(kReplicaLag, lag, {{"member", "a"}}); };
-  const auto worst_health = [&site] {
-    double worst = 0;
-    for (const auto& round : site.player().series().snapshot()->derived) {
-      for (const auto& [series, value] : round->samples) {
-        if (series->family->name == metric::kHealth) worst = std::max(worst, value);
-      }
-    }
-    return worst;
+  double split = 0;
+  site.measure = [&split](Samples& out) {
+    out.add(kReplicaLag, 1, {{"member", "a"}});
+    out.add(kSplit, split, {{"kind", "unfenced"}});
   };
-  EXPECT_THAT(site.run(3min), IsEmpty());
-  EXPECT_EQ(worst_health(), 0);
-  EXPECT_THAT(site.player().watch().conditions(),
-              testing::Each(testing::Field(&journal::Condition::severity, journal::Severity::info)));
-  lag = 200;
-  EXPECT_THAT(site.run(30s), ElementsAre("ReplicationLag"));
-  EXPECT_EQ(worst_health(), 2);
-}
-
-TEST(MeasuredProblems, AStoredAlertWithoutAProblemBecomesOne) {
-  Installation before;
-  before.measure = add_all_measurements;
-  ASSERT_THAT(before.run(2min), ElementsAre("ReplicationLag"));
-  // As 0.5.0 stored it: its list of problems has only other codes.
-  auto saved = before.player().engine().save((1h + 2min) / 1ms);
-  for (auto& rule : saved.rules) {
-    if (rule.rule == "quorumwatch problems") rule.alerts.clear();
-  }
-
-  rules::RuleEngine after;
-  after.replace(shipped_groups(), settings(), saved.at);
-  after.restore(saved, saved.at);
-  const auto problems = after.verdict().problems();
-  ASSERT_EQ(problems.size(), 1U);
-  EXPECT_EQ(problems.front().stage, health::Stage::reported);
-  EXPECT_EQ(problems.front().labels, (Labels{{"member", "a"}, {"system", "postgres"}, {"target", "orders"}}));
+  site.run(1min);
+  EXPECT_EQ(site.annotation("Own", "first_step"), "Restart it.");
+  split = 1;
+  site.run(30s);
+  EXPECT_THAT(site.annotation("Own", "first_step"), HasSubstr("postgres orders has a split brain"));
+  split = 0;
+  site.run(3min);
+  EXPECT_EQ(site.annotation("Own", "first_step"), "Restart it.");
 }
 
 }  // namespace

@@ -199,7 +199,6 @@ void run_case(const Case& scenario) {
   const int interval =
       settings.get("interval").empty() ? 5 : std::stoi(std::string(settings.get("interval")));
   health::Verdict verdict;
-  verdict.policy().explain = settings.get("explain") == "yes";
   ASSERT_FALSE(scenario.checks.empty()) << scenario.head.place;
 
   const auto tuning = std::make_shared<Tuning>();

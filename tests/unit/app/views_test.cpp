@@ -323,7 +323,7 @@ std::map<std::string, std::string> recordings_for_views(const std::string& defau
 
 TEST(Views, AgreeWithEachOtherAndWithTheAlerts) {
   const test::TempFolder folder;
-  const auto default_config = folder.write("q.yml", "targets: []\ncauses: {explain: true}\n");
+  const auto default_config = folder.write("q.yml", "targets: []\n");
   const auto by_default = read_inputs(default_config, "");
   std::size_t links = 0;
   for (const auto& [file, config] : recordings_for_views(default_config)) {

@@ -35,8 +35,6 @@ constexpr auto kUp = gauge(metric::kMemberUp), kState = gauge(metric::kClockStat
 /// The clusters "one" (port 1) and "two" (port 2) on the hosts a, b and c, led by a.
 class Estate : public testing::Test {
  protected:
-  Estate() { finder_.set_explain(true); }
-
   void add_member(const std::string& member, Round& round, Samples& samples) {
     const auto failure = failures_.find(member);
     samples.add(kUp, failure == failures_.end() ? 1 : 0, {{"member", member}});
@@ -111,7 +109,7 @@ class Estate : public testing::Test {
     std::set<std::string> out;
     for (const auto& [series, value] : series_->samples) {
       const auto member = series->labels.get("member");
-      if (series->family->name == metric::kExplained)
+      if (series->family->name == metric::kCauseSymptomSeconds)
         out.emplace(member.empty() ? series->labels.get("target") : member);
     }
     return out;
@@ -807,18 +805,7 @@ TEST_F(Estate, RejectedLoginsInOneTargetAreACauseThatLeavesTheAlertToTheTarget) 
   std::set<std::string_view> families;
   for (const auto& [series, value] : series_->samples) families.insert(series->family->name);
   EXPECT_THAT(families, Contains(metric::kCauseInfo));
-  EXPECT_THAT(families, Not(Contains(metric::kCauseLevel)));
   EXPECT_THAT(families, Not(Contains(metric::kCauseSymptomSeconds)));
-}
-
-TEST_F(Estate, WithoutExplainThereAreCausesButNothingIsFolded) {
-  fail_host("c");
-  run(3);
-  EXPECT_THAT(explained(), Not(IsEmpty()));
-  finder_.set_explain(false);
-  run(1);
-  EXPECT_THAT(found(), ElementsAre("host_unreachable c"));
-  EXPECT_THAT(explained(), IsEmpty());
 }
 
 TEST_F(Estate, ARemovedTargetIsNoLongerEvidence) {

@@ -283,7 +283,6 @@ TEST_F(ConsumerPages, APageAboutLostMessagesKeepsItsConsumerInUse) {
 }
 
 TEST_F(ConsumerPages, OnlyAnAlertThatIsSentHidesTheLag) {
-  engine.verdict().policy().explain = true;
   work(1min);
   leave(20min);
   EXPECT_THAT(reported_codes(), ElementsAre("consumer_inactive"));

@@ -15,9 +15,8 @@ using Alerts = std::multiset<std::string_view>;
 /// causes.
 class JudgedCluster {
  public:
-  explicit JudgedCluster(const std::string& system = "postgres", bool explain = true)
+  explicit JudgedCluster(const std::string& system = "postgres")
       : scenario_(sim::parse_scenario(system + " hosts=0,1,2")) {
-    verdict().policy().explain = explain;
     run(20);
   }
 

@@ -63,10 +63,19 @@ TEST(Verdict, AGrowingDurationRenewsTheTextOnlyNowAndThen) {
   EXPECT_THAT(cluster.problems().front().text, testing::ContainsRegex("for (5[4-9] minutes|1 hour)"));
 }
 
-TEST(Verdict, WithoutExplainEachSpecificSymptomHasItsAlert) {
-  EXPECT_EQ(JudgedCluster("etcd", /*explain=*/false).run(60, kMajorityDown),
-            (Alerts{"QuorumLost", "NoLeader"}));
+TEST(Verdict, AnOutageWithSeveralSymptomsHasOneAlert) {
   EXPECT_EQ(JudgedCluster("etcd").run(60, kMajorityDown).size(), 1U);
+}
+
+TEST(Verdict, ANetworkFaultOnlyWarnsAndTheClusterThatItHarmsPages) {
+  for (const auto kind : {causes::Kind::host_partitioned, causes::Kind::link_fault}) {
+    JudgedCluster cluster;
+    cluster.diagnose(kind);
+    ASSERT_EQ(cluster.run(90).size(), 1U);
+    EXPECT_EQ(cluster.problems().front().severity, Severity::warning);
+    EXPECT_THAT(cluster.run(30, kLeaderDown), testing::Contains("NoLeader"));
+    EXPECT_EQ(cluster.problems().front().severity, Severity::critical);
+  }
 }
 
 TEST(Verdict, TheHeadlineDescribesTheCurrentSymptom) {
@@ -299,7 +308,7 @@ TEST(Verdict, NoPageImpliesASplitBrainOrLostData) {
   for (const auto& reported : codes()) {
     for (const auto* other :
          {"split_brain", "identity_split", "diverged_writes", "cluster_reset", "member_diverged"})
-      EXPECT_EQ(implies(reported, *find_code(other)), Implied::no) << reported.name << " and " << other;
+      EXPECT_FALSE(implies(reported, *find_code(other))) << reported.name << " and " << other;
   }
 }
 

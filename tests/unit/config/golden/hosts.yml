@@ -4,5 +4,5 @@ hosts:
   db-3: [10.0.2.3:5432]
   db-4: []
   db 5: [10.0.2.5]
-causes: {explain: sometimes}
+causes: {explain: false}
 targets: []

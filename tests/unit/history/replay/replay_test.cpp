@@ -274,7 +274,7 @@ TEST(Replay, TooManyQueuesRefuseOnlyTheAlertsThatReadThem) {
 }
 
 /// Replays one of these alerts beside the shipped folding rules.
-Result<Outcome> play_with_folding(const std::string& text, std::string_view alert, bool explain) {
+Result<Outcome> play_with_folding(const std::string& text, std::string_view alert) {
   auto groups = read_rules(R"(groups:
 - name: g
   rules:
@@ -283,18 +283,14 @@ Result<Outcome> play_with_folding(const std::string& text, std::string_view aler
   - {alert: Down, expr: 'quorumwatch_member_up == 0 unless on (target) quorumwatch:folded:warning', for: 1m}
 )");
   for (auto& group : read_rules(shipped_daemon_rules())) groups.push_back(std::move(group));
-  Tunings tunings;
-  tunings.explain = explain;
-  return play_alert(from_text(text), WallTime(), alert, groups, every_second(), tunings, 1U << 20U);
+  return play_alert(from_text(text), WallTime(), alert, groups, every_second(), Tunings(), 1U << 20U);
 }
 
 TEST(Replay, FoldingNeedsNoQueuesWhileThereIsNoCause) {
-  for (const bool explain : {false, true}) {
-    const auto played = play_with_folding(record_queues(1000), "Leaderless", explain);
-    ASSERT_TRUE(played) << played.error().message();
-    EXPECT_EQ(played->fired[0].size(), 1U);
-    EXPECT_TRUE(played->unrecorded.empty());
-  }
+  const auto played = play_with_folding(record_queues(1000), "Leaderless");
+  ASSERT_TRUE(played) << played.error().message();
+  EXPECT_EQ(played->fired[0].size(), 1U);
+  EXPECT_TRUE(played->unrecorded.empty());
 }
 
 TEST(Replay, OneAlertIsStillFoldedUnderItsCause) {
@@ -310,11 +306,9 @@ TEST(Replay, OneAlertIsStillFoldedUnderItsCause) {
                      : fmt::format("unanswered member=10.0.0.3:{} error=timeout\n", port);
     }
   }
-  for (const bool explain : {false, true}) {
-    const auto played = play_with_folding(text + "end\n", "Down", explain);
-    ASSERT_TRUE(played) << played.error().message();
-    EXPECT_EQ(played->fired[0].size(), explain ? 0U : 2U);
-  }
+  const auto played = play_with_folding(text + "end\n", "Down");
+  ASSERT_TRUE(played) << played.error().message();
+  EXPECT_EQ(played->fired[0].size(), 0U);
 }
 
 }  // namespace
