@@ -1,7 +1,5 @@
 #include "probes/signals/membership/cluster_views.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <utility>
 
@@ -65,6 +63,7 @@ void ClusterViews::begin() {
   unreachable_.clear();
   without_view_.clear();
   readings_.clear();
+  cut_off_.clear();
 }
 
 void ClusterViews::observe(const Facts& facts) {
@@ -72,6 +71,11 @@ void ClusterViews::observe(const Facts& facts) {
   // Only the first poll of a round covers all members, and views must be compared with each other.
   if (!std::exchange(first_poll_, false)) return;
   views_ = facts.views;
+  // Recordings that predate the views have only this reading.
+  for (const auto& reading : facts.readings) {
+    if (reading.family == &kMetadataSplit && reading.value > 0 && !reading.labels.empty())
+      cut_off_.insert(reading.labels.front().second);
+  }
   for (const auto& failed : facts.unanswered) unreachable_.insert(failed.member);
   without_view_ = unreachable_;
   for (const auto& response : facts.responded) without_view_.insert(response.member);
@@ -88,14 +92,13 @@ void ClusterViews::observe(const Facts& facts) {
 ScopeSamples ClusterViews::report(SteadyTime now) {
   const auto missed = liveness_.compare(views_);
   for (std::size_t i = 0; i < views_.size(); ++i) add_member(views_[i], missed[i]);
-  add_components();
   ScopeSamples out;
   const auto ring = find_ring_quorum(views_, missed, unreachable_.size());
   if (const auto quorum = ring ? ring : find_view_quorum(views_)) {
     out.add(leadership_family(metric::kQuorumMembers), quorum->voters);
     out.add(leadership_family(metric::kQuorumFailuresTolerated), quorum->failures_tolerated);
   }
-  const auto split = split_.evaluate(views_, without_view_, now);
+  const auto split = split_.evaluate(views_, cut_off_, without_view_, now);
   if (split) out.add(leadership_family(metric::kSplitBrain), *split ? 1 : 0, {"kind", "unfenced"});
   sides_.observe(views_);
   if (split.value_or(false)) sides_.report(views_, leadership_family(metric::kSplitBrainSideInfo), out);
@@ -113,27 +116,11 @@ void ClusterViews::add_member(const ClusterView& view, const Missed& missed) {
   add_nodes(kMembersDown, missed.down);
   add_nodes(kMembersUnseen, missed.unseen);
   add_nodes(kFailedReplacements, missed.failed_replacements);
-  // The same results under the names that they have had for single systems.
-  if (view.source == "serf") add_nodes(kGossipDisputed, missed.unseen);
-  if (missed.unseen && (view.source == "mnesia" || view.source == "khepri" || view.source == "rabbitmq"))
-    add(kMetadataSplit, view.source == "mnesia" && missed.unseen->count > 0 ? 1 : 0);
-}
-
-void ClusterViews::add_components() {
-  const auto is_mysql = [](const ClusterView& view) {
-    return view.source == "galera" || view.source == "group_replication";
-  };
-  if (std::ranges::none_of(views_, is_mysql)) return;
-  const auto sides = count_writing_sides(views_);
-  if (!sides) return;
-  readings_.push_back(
-      {&kPrimaryComponents,
-       {},
-       static_cast<double>(*sides),
-       *sides > 0 || unreachable_.empty()
-           ? ""
-           : fmt::format("{} of {} members are unreachable; if they are running, they may have a majority",
-                         unreachable_.size(), unreachable_.size() + views_.size())});
+  if (missed.unseen && (view.source == "mnesia" || view.source == "khepri" || view.source == "rabbitmq")) {
+    const bool is_split = view.source == "mnesia" && missed.unseen->count > 0;
+    add(kMetadataSplit, is_split ? 1 : 0);
+    if (is_split) cut_off_.insert(view.member);
+  }
 }
 
 }  // namespace qw::signals

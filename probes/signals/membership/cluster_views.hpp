@@ -30,7 +30,6 @@ class ClusterViews {
   };
 
   void add_member(const ClusterView& view, const Missed& missed);
-  void add_components();
 
   bool first_poll_ = true;
   std::vector<ClusterView> views_;
@@ -41,6 +40,7 @@ class ClusterViews {
   SplitSides split_;
   LeaderlessSides sides_;
   std::vector<Reading> readings_;
+  MemberNames cut_off_;  ///< the members that accept writes while they are partitioned from a running node
 };
 
 }  // namespace qw::signals

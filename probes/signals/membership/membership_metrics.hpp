@@ -40,29 +40,9 @@ inline constexpr MetricFamily kMembersUnseen{
      .what = "cut_off",
      .text = "node cannot reach other running nodes (possible network partition)"}};
 
-inline constexpr MetricFamily kGossipDisputed{
-    metric::kGossipDisputedMembers,
-    MetricType::gauge,
-    "Nodes that another server reported as alive and this server did not, in both of the last two gossip "
-    "polls. At most 1,000.",
-    "member",
-    {.when = journal::FaultWhen::not_zero,
-     .kind = journal::Kind::quorum,
-     .severity = journal::Severity::warning,
-     .alert = "QuorumwatchGossipViewsDiffer",
-     .what = "gossip_differs",
-     .text = "server's gossip pool has lost nodes that another server reports as alive"}};
 inline constexpr MetricFamily kMetadataSplit{
-    metric::kRabbitmqMetadataSplit,
-    MetricType::gauge,
-    "1 if the node stores its metadata in Mnesia and is partitioned from another running node.",
-    "member",
-    {.when = journal::FaultWhen::not_zero,
-     .kind = journal::Kind::split_brain,
-     .severity = journal::Severity::critical,
-     .alert = "QuorumwatchMetadataSplit",
-     .what = "metadata",
-     .text = "node is partitioned from other nodes, and each side has its own queues and bindings"}};
+    metric::kRabbitmqMetadataSplit, MetricType::gauge,
+    "1 if the node stores its metadata in Mnesia and is partitioned from another running node.", "member"};
 inline constexpr MetricFamily kFailedReplacements{
     metric::kCassandraFailedReplacements,
     MetricType::gauge,
@@ -87,17 +67,5 @@ inline constexpr MetricFamily kUnfencedTakeover{
      .what = "takeover",
      .label = "scope",
      .text = "node started a resource that may still be running on an unfenced node"}};
-inline constexpr MetricFamily kPrimaryComponents{
-    metric::kMysqlPrimaryComponents,
-    MetricType::gauge,
-    "Partitions of a Galera or multi-primary cluster that claim a majority. Should be 1.",
-    "",
-    {.when = journal::FaultWhen::not_one,
-     .kind = journal::Kind::quorum,
-     .severity = journal::Severity::critical,
-     .alert = "QuorumwatchNoMajority",
-     .what = "components",
-     .text = "the cluster has no primary component, or more than one",
-     .flickers = true}};
 
 }  // namespace qw::signals

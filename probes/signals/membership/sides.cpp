@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 #include <tuple>
+#include <utility>
 
 #include "probes/signals/leadership/quorum.hpp"
 
@@ -32,6 +33,12 @@ bool are_separated(const ClusterView& a, const ClusterView& b) {
          (reports_peer(a, b, PeerState::dead) && reports_peer(b, a, PeerState::dead));
 }
 
+/// Whether every node that the view counts on its side has reported that same side.
+bool is_side_complete(const ClusterView& view, std::span<const ClusterView> views) {
+  return !view.side.empty() && view.alive &&
+         std::cmp_equal(std::ranges::count(views, view.side, &ClusterView::side), *view.alive);
+}
+
 bool is_working(const ClusterView& view) {
   return view.accepts_writes == true || (view.needs_majority && view.serving == true);
 }
@@ -50,6 +57,10 @@ std::optional<std::size_t> count_writing_sides(std::span<const ClusterView> view
   return sides.size();
 }
 
+bool reports_partition(const ClusterView& view) {
+  return std::ranges::count(view.peers, PeerState::partitioned, &PeerView::state) > 0;
+}
+
 std::optional<ViewQuorum> find_view_quorum(std::span<const ClusterView> views) {
   const auto rank = [](const ClusterView& view) {
     // A member whose state is unknown may belong to a working side.
@@ -66,8 +77,8 @@ std::optional<ViewQuorum> find_view_quorum(std::span<const ClusterView> views) {
   return ViewQuorum{voters, spare};
 }
 
-std::optional<bool> SplitSides::evaluate(std::span<const ClusterView> views, const MemberNames& unreachable,
-                                         SteadyTime now) {
+std::optional<bool> SplitSides::evaluate(std::span<const ClusterView> views, const MemberNames& cut_off,
+                                         const MemberNames& unreachable, SteadyTime now) {
   watch_outsiders(views);
   const auto before = std::exchange(separations_, {});
   const auto exists = [&](const std::string& member) {
@@ -81,9 +92,18 @@ std::optional<bool> SplitSides::evaluate(std::span<const ClusterView> views, con
   }
   for (const auto& a : views) {
     for (const auto& b : views) {
-      if ((a.member < b.member && are_separated(a, b)) || (is_writing_outside(a) && can_split(b)))
-        note(a, b, before);
+      if (is_writing_outside(a) && can_split(b)) {
+        note(a, b, /*is_proven=*/true, before);
+      } else if (a.member < b.member && are_separated(a, b)) {
+        // The views of a membership change overlap, so two complete sides need no time to settle.
+        note(a, b, is_side_complete(a, views) && is_side_complete(b, views), before);
+      }
     }
+  }
+  for (const auto& member : cut_off) {
+    const auto view = std::ranges::find(views, member, &ClusterView::member);
+    const bool is_reported = view != views.end() && reports_partition(*view);
+    note_cut_off(member, is_reported ? kSettling : kOneSidedSettling, now, before);
   }
   if (std::ranges::any_of(separations_, [](const auto& entry) { return entry.second.confirmed; }))
     return true;
@@ -91,7 +111,8 @@ std::optional<bool> SplitSides::evaluate(std::span<const ClusterView> views, con
 }
 
 /// The overlap is proven from the later of the first two replies to the earlier of the last two requests.
-void SplitSides::note(const ClusterView& a, const ClusterView& b, const std::map<Pair, Separation>& before) {
+void SplitSides::note(const ClusterView& a, const ClusterView& b, bool is_proven,
+                      const std::map<Pair, Separation>& before) {
   if (separations_.size() >= kMaxSeparations) return;
   const Pair pair{a.member, b.member};
   Separation separation{.sides = a.side + "\n" + b.side,
@@ -101,7 +122,18 @@ void SplitSides::note(const ClusterView& a, const ClusterView& b, const std::map
     separation.confirmed = known->second.confirmed;
     if (known->second.sides == separation.sides) separation.since = known->second.since;
   }
-  separation.confirmed |= is_writing_outside(a) || separation.last - separation.since >= kSettling;
+  separation.confirmed |= is_proven || separation.last - separation.since >= kSettling;
+  separations_[pair] = std::move(separation);
+}
+
+void SplitSides::note_cut_off(const std::string& member, Nanoseconds settling, SteadyTime now,
+                              const std::map<Pair, Separation>& before) {
+  const Pair pair{member, member};
+  const auto known = before.find(pair);
+  auto separation =
+      known != before.end() ? known->second : Separation{.sides = {}, .since = now, .last = now};
+  separation.last = now;
+  separation.confirmed |= now - separation.since >= settling;
   separations_[pair] = std::move(separation);
 }
 
