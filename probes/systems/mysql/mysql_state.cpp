@@ -2,9 +2,25 @@
 
 #include <fmt/format.h>
 #include "daemon/core/base/text.hpp"
+#include "probes/systems/mysql/mysql_errors.hpp"
 #include "probes/wire/foreign_time.hpp"
 
 namespace qw::probes {
+namespace {
+
+/// The applier's error, or else the receiver's. Empty if there is neither.
+std::string describe_channel_error(const wire::SqlRow& row) {
+  const bool is_of_applier = !row["last_sql_error"].empty();
+  const auto whole = row[is_of_applier ? "last_sql_error" : "last_io_error"];
+  if (whole.empty()) return "";
+  const auto text = whole.substr(0, whole.find(". Query: "));
+  const auto number = parse_uint64(row[is_of_applier ? "last_sql_errno" : "last_io_errno"]).value_or(0);
+  const auto description = describe_mysql_error(number, text);
+  return text.contains(kMysqlCheckTable) ? fmt::format("{}, in {}", description, kMysqlCheckTable)
+                                         : description;
+}
+
+}  // namespace
 
 ReplicationChannel read_mysql_channel(const wire::SqlRow& row) {
   // MySQL 8.0.22 renamed the columns; MariaDB did not.
@@ -18,8 +34,6 @@ ReplicationChannel read_mysql_channel(const wire::SqlRow& row) {
       static_cast<std::uint16_t>(parse_uint64(either("source_port", "master_port")).value_or(0));
   const auto uuid = either("source_uuid", "master_uuid"),
              receiver = either("replica_io_running", "slave_io_running");
-  // The statement that failed has people's data in it.
-  const auto reason = either("last_sql_error", "last_io_error");
   const bool by_position = row["auto_position"] == "0";
   const auto applied =
       wire::parse_log_position(either("relay_source_log_file", "relay_master_log_file"),
@@ -32,7 +46,7 @@ ReplicationChannel read_mysql_channel(const wire::SqlRow& row) {
           .receives = receiver == "Yes",
           .applies = either("replica_sql_running", "slave_sql_running") == "Yes",
           .connecting = receiver != "Yes" && receiver != "No",
-          .error = sanitize(reason.substr(0, reason.find(". Query: ")), 400),
+          .error = describe_channel_error(row),
           .behind = time(either("seconds_behind_source", "seconds_behind_master")),
           .delay = time(row["sql_delay"]),
           .name = sanitize(either("channel_name", "connection_name")),

@@ -5,7 +5,10 @@
 
 namespace qw::probes {
 
-/// One row of SHOW REPLICA STATUS.
+inline constexpr std::string_view kMysqlCheckTable = "quorumwatch.write_check";
+
+/// One row of SHOW REPLICA STATUS. The error has its number and fixed words, and names no table except
+/// kMysqlCheckTable.
 ReplicationChannel read_mysql_channel(const wire::SqlRow& row);
 
 /// What one server reported in a poll.

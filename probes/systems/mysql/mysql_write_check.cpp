@@ -9,6 +9,7 @@
 
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/text.hpp"
+#include "probes/systems/mysql/mysql_errors.hpp"
 
 namespace qw::probes {
 namespace {
@@ -110,13 +111,17 @@ Task<CheckResult> check_mysql_write(std::shared_ptr<MysqlWriter> writer, SteadyT
   if (prepared.outcome != ServiceOutcome::succeeded) co_return prepared;
 
   const auto reply = co_await writer->connection.execute(statement, deadline);
-  co_return mysql_statement_result(reply);
+  if (!reply || reply->rows) co_return mysql_statement_result(reply);
+  // A trigger on the table can put any data into the server's message.
+  const auto& error = reply->rows.error();
+  co_return mysql_write_failure(
+      error.reworded(describe_mysql_error(parse_uint64(error.code()).value_or(0), error.message())));
 }
 
 bool has_stopped_at_the_check(const MysqlAnswer& answer) {
   const auto& channels = answer.state.channels;
   return channels && std::ranges::any_of(*channels, [](const ReplicationChannel& channel) {
-           return !channel.applies && channel.error.contains("quorumwatch.write_check");
+           return !channel.applies && channel.error.contains(kMysqlCheckTable);
          });
 }
 

@@ -26,9 +26,18 @@ std::size_t find_state(std::string_view said) {
   return std::string_view::npos;
 }
 
-Error in_words_of_server(std::string_view state, std::string_view message, const Secret& secret) {
-  return {ErrorKind::rejected,
-          fmt::format("{} (SQLSTATE {})", mask_secrets(message, secret), sanitize(state, 5)), state};
+/// The classes of SQLSTATE whose messages are about the connection, the login, the statement's own text or
+/// the state of the server. Those of other classes, such as invalid values, can quote data.
+constexpr std::string_view kClassesWithoutData[] = {"08", "0A", "25", "26", "28", "3D", "3F", "40",
+                                                    "42", "53", "54", "55", "57", "58", "F0", "XX"};
+
+std::string describe_server_error(std::string_view state, std::string_view message, const Secret& secret) {
+  if (std::ranges::count(kClassesWithoutData, state.substr(0, 2)) > 0) return mask_secrets(message, secret);
+  return "the server's message is withheld, because it may quote data: see the server log";
+}
+
+Error server_rejection(std::string_view state, std::string_view description) {
+  return {ErrorKind::rejected, fmt::format("{} (SQLSTATE {})", description, sanitize(state, 5)), state};
 }
 
 }  // namespace
@@ -41,7 +50,13 @@ std::string_view postgres_field(const PGresult* result, int which) {
 Error postgres_error(std::string_view said, const Secret& secret) {
   if (const auto at = find_state(said); at != std::string_view::npos) {
     const auto message = said.substr(at + 7);
-    return in_words_of_server(said.substr(at, 5), message.substr(0, message.find('\n')), secret);
+    const auto state = said.substr(at, 5);
+    // A login trigger can raise any SQLSTATE with any text. The name of the server's function is not
+    // translated.
+    if (message.contains("exec_stmt_raise"))
+      return server_rejection(state, "a login trigger raised an error: see the server log");
+    return server_rejection(state,
+                            describe_server_error(state, message.substr(0, message.find('\n')), secret));
   }
   // "connection to server at "10.0.0.1", port 5432 failed: Connection refused" and a hint below it.
   constexpr std::string_view kFailed = " failed: ";
@@ -53,11 +68,17 @@ Error postgres_error(std::string_view said, const Secret& secret) {
   if (has("reset by peer") || has("Broken pipe")) {
     return {ErrorKind::refused, std::string(net::kClosedByPeer), has("Broken pipe") ? "EPIPE" : "ECONNRESET"};
   }
-  if (has("closed the connection") || has("closed unexpectedly") || has("EOF detected")) {
+  if (has("closed the connection") || has("closed unexpectedly") || has("EOF detected") ||
+      has("unexpected eof")) {
     return {ErrorKind::refused, std::string(net::kClosedByPeer), codes::kEndOfStream};
   }
   if (has("No route") || has("unreachable")) {
     return {ErrorKind::unreachable, sanitize(words), has("No route") ? "EHOSTUNREACH" : "ENETUNREACH"};
+  }
+  // Under TLS, libpq reports the other failures of the socket with this prefix.
+  if (has("SSL SYSCALL error")) {
+    if (has("timed out")) return {ErrorKind::timeout, "connection timed out", "ETIMEDOUT"};
+    return {ErrorKind::refused, std::string(net::kClosedByPeer), codes::kEndOfStream};
   }
   // Its library trusts no certificate that another authority signed, and says no more than this.
   if (has("certificate verify failed")) {
@@ -122,8 +143,7 @@ Result<void> PostgresCollector::take(const PGresult* result, bool lost) {
       return {};
     case PGRES_FATAL_ERROR:
       if (lost || postgres_field(result, PG_DIAG_SEVERITY_NONLOCALIZED) == "FATAL") return ended(result);
-      add(std::unexpected(in_words_of_server(postgres_field(result, PG_DIAG_SQLSTATE),
-                                             postgres_field(result, PG_DIAG_MESSAGE_PRIMARY), secret_)));
+      add(std::unexpected(server_rejection(postgres_field(result, PG_DIAG_SQLSTATE), describe(result))));
       break;
     default:
       return fail(ErrorKind::protocol, "the reply contains neither rows nor an error");
@@ -137,10 +157,15 @@ void PostgresCollector::add(Result<PostgresTable> table) {
   limited_ = false;
 }
 
+std::string PostgresCollector::describe(const PGresult* error) const {
+  return describe_server_error(postgres_field(error, PG_DIAG_SQLSTATE),
+                               postgres_field(error, PG_DIAG_MESSAGE_PRIMARY), secret_);
+}
+
 Result<void> PostgresCollector::ended(const PGresult* result) const {
   const auto message = postgres_field(result, PG_DIAG_MESSAGE_PRIMARY);
   if (message.empty()) return std::unexpected(postgres_error(PQresultErrorMessage(result), secret_));
-  return fail(ErrorKind::refused, mask_secrets(message, secret_), postgres_field(result, PG_DIAG_SQLSTATE));
+  return fail(ErrorKind::refused, describe(result), postgres_field(result, PG_DIAG_SQLSTATE));
 }
 
 }  // namespace qw::probes

@@ -44,6 +44,7 @@ class PostgresCollector {
 
  private:
   void add(Result<PostgresTable> table);
+  std::string describe(const PGresult* error) const;
   Result<void> ended(const PGresult* result) const;
 
   PostgresExchange& into_;

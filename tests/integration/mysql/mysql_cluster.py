@@ -39,7 +39,7 @@ class MysqlCluster(Watching):
         self.assertEqual(single.values("split_brain", kind="unfenced"), [0])
         sql(third, "SET GLOBAL read_only = 1")
         self.lab("heal")
-        daemon.expect_text("a replication thread is stopped: .*?(Duplicate entry|failed executing transaction)")
+        daemon.expect_text("a replication thread is stopped: .*?error 1062: duplicate key")
         daemon.expect_alert("ErrantTransactions")
         self.assert_metrics_are_sound(daemon)
 

@@ -55,14 +55,12 @@ TEST_F(MysqlGroups, GaleraLosesItsRedundancyAndThenItsQuorum) {
   galera_node("a", "non-Primary", "1");
   rounds(1);
   EXPECT_EQ(seen_("quorum_failures_tolerated"), -1);
-  EXPECT_EQ(seen_("mysql_primary_components"), 0);
 }
 
 TEST_F(MysqlGroups, AMultiPrimaryGroupHasAQuorum) {
   group_member("ONLINE");
   rounds(1);
   EXPECT_EQ(seen_("quorum_failures_tolerated"), 1);
-  EXPECT_EQ(seen_("mysql_primary_components"), 1);
   group_member("UNREACHABLE");
   rounds(1);
   EXPECT_EQ(seen_("quorum_failures_tolerated"), -1);
@@ -91,7 +89,16 @@ TEST_F(MysqlGroups, TwoPrimaryComponentsAreASplitBrain) {
   galera_node("a", "Primary", "2");
   galera_node("c", "Primary", "1");
   rounds(5);
-  EXPECT_EQ(seen_("mysql_primary_components"), 2);
+  EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
+}
+
+TEST_F(MysqlGroups, OneRoundProvesASplitBrainIfAllNodesOfBothComponentsRespond) {
+  galera_node("a", "Primary", "2");
+  galera_node("c", "Primary", "1");
+  rounds(1);
+  EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 0) << "c may be the other node of a's component";
+  galera_node("b", "Primary", "2");
+  rounds(1);
   EXPECT_EQ(seen_("split_brain", "kind", "unfenced"), 1);
 }
 

@@ -35,7 +35,7 @@ TEST_F(MysqlServers, GaleraWithAnArbitratorHasNoLeaderAndOnePart) {
                                {"wsrep_cluster_size", "3"}});
   poll();
   EXPECT_FALSE(seen_("leaders"));
-  EXPECT_EQ(seen_("mysql_primary_components"), 1);
+  EXPECT_EQ(seen_("quorum_failures_tolerated"), 1);
   EXPECT_EQ(seen_("mysql_group_size", "member", "a"), 3);
 }
 
@@ -56,7 +56,7 @@ TEST_F(MysqlServers, TheLastGaleraNodeReportsThatThereIsNoMajority) {
   add("a", true).values.values.insert({{"wsrep_on", "ON"}, {"wsrep_cluster_status", "non-Primary"}});
   unreachable_ = 2;
   poll();
-  EXPECT_EQ(seen_("mysql_primary_components"), 0);
+  EXPECT_LT(seen_("quorum_failures_tolerated").value_or(0), 0);
 }
 
 TEST_F(MysqlServers, TransactionsFromBeforeTheFirstProbeMakeNoSecondPrimary) {
@@ -435,9 +435,23 @@ TEST_F(MysqlServers, TheVerdictsInARecordingAreReplaced) {
   EXPECT_EQ(again.last().facts->readings.size(), recorded.readings.size());
 }
 
-TEST(MysqlChannel, TheReasonLeavesTheStatementOut) {
-  EXPECT_EQ(read_mysql_channel({{{"last_sql_error", "Error 1146. Query: 'INSERT secret'"}}}).error,
-            "Error 1146");
+TEST(MysqlChannel, AnErrorHasItsNumberAndNoneOfTheServersText) {
+  const auto error = [](const std::string& thread, const std::string& number, const std::string& text) {
+    return read_mysql_channel({{{"last_" + thread + "_errno", number}, {"last_" + thread + "_error", text}}})
+        .error;
+  };
+  EXPECT_EQ(error("sql", "0", ""), "");
+  EXPECT_EQ(error("sql", "1062", "Duplicate entry 'secret' for key 'PRIMARY'"), "error 1062: duplicate key");
+  EXPECT_EQ(error("sql", "4242", "secret"),
+            "error 4242: the server's message is withheld, because it may quote data");
+  EXPECT_EQ(error("io", "2003", "error connecting to master 'secret@db:3306'"),
+            "error 2003: cannot connect to the source");
+  EXPECT_EQ(error("sql", "1030", "Got error 28 \"No space left on device\" from storage engine"),
+            "error 1030: the storage engine failed (No space left on device)");
+  EXPECT_EQ(error("sql", "1146", "Table 'quorumwatch.write_check' doesn't exist"),
+            "error 1146: the table does not exist, in quorumwatch.write_check");
+  EXPECT_EQ(error("sql", "1146", "Error 1146. Query: 'INSERT quorumwatch.write_check'"),
+            "error 1146: the table does not exist");
 }
 
 TEST(Gtids, SetsHaveHolesAndTags) {
