@@ -205,10 +205,14 @@ def without(keys, *names):
     return {name: value for name, value in keys.items() if name not in names}
 
 
-def mistakes(keys):
+def mistakes(system, keys):
     """For a working target: each mistake, the keys with that mistake, and a pattern for the fix."""
     if tls := keys.get("tls"):
-        yield "no TLS", without(keys, "tls"), "set 'tls'"
+        if system in ("mysql", "postgres"):
+            yield "TLS turned off", keys | {"tls": False}, "set 'tls'"
+            yield "no TLS", without(keys, "tls"), "cert_file"
+        else:
+            yield "no TLS", without(keys, "tls"), "set 'tls'"
         yield "another CA", keys | {"tls": tls | {"ca_file": "lab/certs/other-ca.crt"}}, "ca_file"
         yield "a wrong server name", keys | {"tls": tls | {"server_name": "other.example"}}, "server_name"
         if "cert_file" in tls:
@@ -267,7 +271,7 @@ class UsualMistakes(Pasting):
             lambda: f"the correct target to work: {results[-1].stdout}",
             pause=1,
         )
-        for mistake, keys, fix in mistakes(setup.keys):
+        for mistake, keys, fix in mistakes(setup.system, setup.keys):
             self.assertNotRegex(results[-1].stdout, fix)
             self.assert_names(fix, mistake, setup, address, keys)
         if setup.system in ("mysql", "postgres") and "tls" in setup.keys:

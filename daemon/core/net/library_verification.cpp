@@ -22,6 +22,12 @@ int keep_openssl_result(int is_valid, X509_STORE_CTX* /*chain*/) {
 LibraryVerification::LibraryVerification(std::string name, std::function<void()> on_verified)
     : name_(std::move(name)), on_verified_(std::move(on_verified)) {}
 
+LibraryVerification LibraryVerification::disabled(std::function<void()> on_accepted) {
+  LibraryVerification out("", std::move(on_accepted));
+  out.is_enabled_ = false;
+  return out;
+}
+
 void LibraryVerification::run(const std::function<void()>& login) {
   // OpenSSL calls this for each new SSL_CTX. The connector does not expose its context in any other way.
   const auto install = [](void* context, void* /*data*/, CRYPTO_EX_DATA* /*all*/, int /*index*/,
@@ -37,7 +43,7 @@ void LibraryVerification::run(const std::function<void()>& login) {
 
 int LibraryVerification::verify(X509_STORE_CTX* chain, void* self) {
   auto& verification = *static_cast<LibraryVerification*>(self);
-  verification.failure_ = verification.find_failure(chain);
+  if (verification.is_enabled_) verification.failure_ = verification.find_failure(chain);
   if (verification.failure_.empty()) {
     verification.on_verified_();
     return 1;

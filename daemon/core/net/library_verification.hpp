@@ -16,6 +16,8 @@ class LibraryVerification {
   /// `name` is expected in the certificate. If it is empty, only the chain is verified.
   /// `on_verified` is called during the handshake, once the certificate has been accepted.
   LibraryVerification(std::string name, std::function<void()> on_verified);
+  /// Accepts every certificate, whatever the library's own settings require.
+  static LibraryVerification disabled(std::function<void()> on_accepted);
 
   /// Applies to the TLS contexts that `login` creates on this thread. They must not outlive this object.
   void run(const std::function<void()>& login);
@@ -29,6 +31,7 @@ class LibraryVerification {
   std::string name_;
   std::function<void()> on_verified_;
   std::string failure_;
+  bool is_enabled_ = true;
 };
 
 }  // namespace qw::net

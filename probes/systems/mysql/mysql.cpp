@@ -86,6 +86,7 @@ struct MysqlOptions {
   AwsIamOptions aws_iam;
   std::vector<std::string> never_primary;
   std::string sslmode = "verify-full";
+  bool prefers_tls = false;  ///< there is no `tls` key
   std::string clock_profile = "default";
   bool read_check = true;
   bool write_check = false;
@@ -432,6 +433,7 @@ ProbeMaker read_mysql(config::Fields& fields) {
       "Used with `tls`. verify-ca checks the certificate's CA but not its host name. Use it for the "
       "certificate that MySQL generates.");
   const auto& tls = options.access.tls;
+  options.prefers_tls = !tls.enabled && !fields.is_set("tls");
   fields.check("sslmode",
                options.sslmode != "verify-ca" || (!tls.ca_file.value.empty() && !tls.insecure_skip_verify),
                "verify-ca requires tls.ca_file and cannot be combined with tls.insecure_skip_verify");
@@ -446,33 +448,24 @@ ProbeMaker read_mysql(config::Fields& fields) {
     const auto tokens = make_aws_tokens(
         context, options.aws_iam,
         rds_signer(options.aws_iam.region, options.login.username, options.access.tls.server_name));
+    const MysqlTls encryption{.required = options.access.tls,
+                              .verifies_name = options.sslmode == "verify-full",
+                              .is_preferred = options.prefers_tls};
     std::deque<MysqlConnection> members;
     for (const auto& address : options.access.members)
-      members.emplace_back(context, address, options.access.tls, options.login,
-                           options.sslmode == "verify-full", tokens);
+      members.emplace_back(context, address, encryption, options.login, tokens);
     return std::make_unique<Mysql>(context, std::move(members), options);
   };
   return with_certificates(options.access.tls, make, {.greeting = net::Greeting::mysql});
 }
 
-constexpr const MetricFamily* kMysqlFamilies[] = {&kDivergedTransactions,
-                                                  &kMysqlStopped,
-                                                  &kMysqlWritable,
-                                                  &kMemberServing,
-                                                  &kMysqlGroupSize,
-                                                  &kQuorumExpectedMembers,
-                                                  &signals::kPrimaryComponents,
-                                                  &kGaleraState,
-                                                  &kGaleraPaused,
-                                                  &kGaleraQueue,
-                                                  &kMysqlSemiSync,
-                                                  &kMysqlCommitsHanging,
-                                                  &kMysqlChannelUp,
-                                                  &kMysqlMissing,
-                                                  &kUnsharedTransactions};
+constexpr const MetricFamily* kMysqlFamilies[] = {
+    &kDivergedTransactions,  &kMysqlStopped,   &kMysqlWritable, &kMemberServing,       &kMysqlGroupSize,
+    &kQuorumExpectedMembers, &kGaleraState,    &kGaleraPaused,  &kGaleraQueue,         &kMysqlSemiSync,
+    &kMysqlCommitsHanging,   &kMysqlChannelUp, &kMysqlMissing,  &kUnsharedTransactions};
 
 constexpr std::string_view kMysqlAdvice =
-    "Add the other servers and a user, and `tls: {ca_file: FILE}` if the server requires TLS. See "
+    "Add the other servers and a user, and `tls: {ca_file: FILE}` to verify their certificates. See "
     "`quorumwatch probes mysql`.";
 constexpr KnownProgram kMysqlPrograms[] = {
     {.program = "mysqld", .listens_on = 3306, .probe_port = 3306, .advice = kMysqlAdvice},

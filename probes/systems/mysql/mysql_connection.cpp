@@ -52,12 +52,14 @@ constexpr unsigned kBadHandshake = 1043, kAccessDenied = 1045, kUserLimitReached
                    kInsecureTransport = 3159;
 
 /// An account with REQUIRE SSL or REQUIRE X509 gives the same error as a wrong password.
-Error with_login_fix(const Error& denied, const Login& login, const config::TlsOptions& tls) {
+Error with_login_fix(const Error& denied, const Login& login, const config::TlsOptions& tls,
+                     bool is_encrypted, bool is_tls_off) {
   if (login.password.value.empty()) return net::with_missing_login_fix(denied, "'password_file'");
-  if (!tls.cert_file.value.empty()) return net::with_wrong_login_fix(denied);
-  return net::with_wrong_login_fix(
-      denied, net::kPasswordKeys,
-      tls.enabled ? net::Mistake::maybe_client_certificate_missing : net::Mistake::maybe_tls_missing);
+  std::optional<net::Mistake> other_cause;
+  if (is_tls_off) other_cause = net::Mistake::maybe_tls_missing;
+  if (is_encrypted && tls.cert_file.value.empty())
+    other_cause = net::Mistake::maybe_client_certificate_missing;
+  return net::with_wrong_login_fix(denied, net::kPasswordKeys, other_cause);
 }
 
 bool is_of_the_client(unsigned code) {
@@ -66,7 +68,6 @@ bool is_of_the_client(unsigned code) {
 
 std::optional<net::Mistake> find_mistake(unsigned code, std::string_view text,
                                          const config::TlsOptions& tls) {
-  if (code == kInsecureTransport) return net::Mistake::tls_missing;
   // With TLS 1.3, the server refuses a certificate after the handshake, and its reset can overtake its alert.
   const bool is_lost = (code == CR_SERVER_LOST || code == CR_SERVER_GONE_ERROR) && !text.contains("initial");
   const bool is_reset = is_lost || text.contains("reset by peer") || text.contains("Broken pipe");
@@ -119,7 +120,10 @@ Error mysql_failure(unsigned code, std::string_view text, const Secret& password
           expired ? std::string(codes::kCertificateExpired) : std::to_string(code)};
 }
 
-Error mysql_failure(MYSQL* mysql, const Secret& password) {
+/// After the login, the library reports a connection that was lost under TLS as a TLS error.
+Error mysql_statement_failure(MYSQL* mysql, const Secret& password) {
+  if (mysql_errno(mysql) == CR_SSL_CONNECTION_ERROR)
+    return mysql_failure(CR_SERVER_LOST, "Lost connection to server during query", password);
   return mysql_failure(mysql_errno(mysql), mysql_error(mysql), password);
 }
 
@@ -129,6 +133,7 @@ void skip_connector_verification(MYSQL* mysql) {
   const my_bool no = 0;
   mysql_options(mysql, MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &no);
   mysql_options(mysql, MYSQL_OPT_SSL_CA, nullptr);
+  mysql_options(mysql, MYSQL_OPT_SSL_CAPATH, nullptr);
 }
 
 std::uint64_t bytes_waiting(int socket) {
@@ -249,6 +254,10 @@ struct MysqlConnection::Handle {
     mysql_handshake = nullptr;
   }
 
+  /// Whether the login has reached the TLS handshake. The library removes the flag if the server lacks it.
+  bool has_begun_tls() const { return (mysql->client_flag & mysql->server_capabilities & CLIENT_SSL) != 0; }
+
+  bool with_tls = false;  ///< if the server offers it
   net::LibraryTrust trust;
   std::optional<net::LibraryVerification> verification;
   MYSQL* mysql = mysql_init(nullptr);
@@ -274,15 +283,18 @@ struct MysqlConnection::Backoffs {
   std::array<Backoff*, 3> all() { return {&handshakes, &logins, &slow_logins}; }
 };
 
-MysqlConnection::MysqlConnection(const ProbeContext& context, net::HostPort to, config::TlsOptions tls,
-                                 Login login, bool verifies_name, std::shared_ptr<LoginTokens> tokens)
+MysqlConnection::MysqlConnection(const ProbeContext& context, net::HostPort to, MysqlTls tls, Login login,
+                                 std::shared_ptr<LoginTokens> tokens)
     : net_(context.net),
       clock_(context.clock),
       to_(std::move(to)),
       name_(mysql_member_name(to_)),
-      tls_(is_unix_socket(to_) ? config::TlsOptions() : std::move(tls)),
+      tls_(is_unix_socket(to_) ? config::TlsOptions() : std::move(tls.required)),
       login_(std::move(login)),
-      verifies_name_(verifies_name),
+      verifies_name_(tls.verifies_name),
+      tls_preference_(tls.is_preferred && !is_unix_socket(to_)
+                          ? std::make_shared<TlsPreference>(context.clock, name_, kMysqlHandshakeBackoff)
+                          : nullptr),
       tokens_(std::move(tokens)),
       limit_(context.memory.keep<MysqlConnectionLimit>(name_, context.clock)),
       backoffs_(std::make_shared<Backoffs>()),
@@ -381,26 +393,44 @@ void MysqlConnection::set_options(Handle& handle) const {
   const my_bool verifies = tls_.enabled && !tls_.insecure_skip_verify ? 1 : 0;
   set(MYSQL_OPT_SSL_VERIFY_SERVER_CERT, &verifies);
 
-  if (!tls_.enabled) return;
+  if (!handle.with_tls) return;
   [[maybe_unused]] static const int kRegistered = ma_pvio_register_callback(1, &prepare_handshake);
   mysql_optionsv(handle.mysql, MARIADB_OPT_IO_WAIT, &wait_in_handshake);
   set(MYSQL_OPT_SSL_ENFORCE, &yes);
   set_file(MYSQL_OPT_SSL_CERT, tls_.cert_file);
   set_file(MYSQL_OPT_SSL_KEY, tls_.key_file);
-  if (tls_.insecure_skip_verify) return;
-  handle.verification.emplace(verifies_name_ ? server_name() : "",
-                              [mysql = handle.mysql] { skip_connector_verification(mysql); });
+  const auto on_accepted = [mysql = handle.mysql] { skip_connector_verification(mysql); };
+  if (verifies == 0) {
+    if (!connector_uses_openssl()) return;
+    // Without CAs of its own, the library parses the system's bundle at each login, which takes 70 ms.
+    set(MYSQL_OPT_SSL_CAPATH, "/dev/null");
+    handle.verification = net::LibraryVerification::disabled(on_accepted);
+    return;
+  }
+  handle.verification.emplace(verifies_name_ ? server_name() : "", on_accepted);
   if (!connector_uses_openssl()) return set_file(MYSQL_OPT_SSL_CA, tls_.ca_file);
   handle.trust = net::LibraryTrust(tls_.ca_file.value);
   if (!handle.trust.file().empty()) set(MYSQL_OPT_SSL_CA, handle.trust.file().c_str());
 }
 
 Task<Result<void>> MysqlConnection::open_at(std::string address, std::string statement, SteadyTime deadline) {
+  const TlsPreference::Attempt attempt = [&](bool with_tls) {
+    return log_in(with_tls, address, statement, deadline);
+  };
+  if (tls_preference_) co_return co_await tls_preference_->connect(attempt);
+  const auto outcome = co_await attempt(tls_.enabled);
+  co_return outcome.result;
+}
+
+Task<TlsPreference::Outcome> MysqlConnection::log_in(bool with_tls, std::string address,
+                                                     std::string statement, SteadyTime deadline) {
   const auto admitted = co_await limit_->admit(address, statement, deadline);
-  if (!admitted) co_return admitted;
+  if (!admitted) co_return TlsPreference::Outcome{admitted};
   auto handle = std::make_shared<Handle>();
   auto& h = *handle;
-  if (h.mysql == nullptr) co_return fail(ErrorKind::internal, "not enough memory for a connection");
+  if (h.mysql == nullptr)
+    co_return TlsPreference::Outcome{fail(ErrorKind::internal, "not enough memory for a connection")};
+  h.with_tls = with_tls;
   set_options(h);
   peer_ = std::move(address);
   h.is_local = is_unix_socket(to_);
@@ -408,16 +438,38 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
   h.username = login_.username;
   h.password = Secret(std::string(login_.password.value.reveal()) + '\0');
 
+  const auto done = co_await finish_login(handle, std::move(statement), deadline);
+  if (!done) co_return TlsPreference::Outcome{done, h.stalled_in_tls};
+  *lane_ = HandshakeTurns::Lane::healthy;
+  if (h.connected == nullptr) co_return login_failed(h);
+
+  for (auto* backoff : backoffs_->all()) backoff->succeeded();
+  if (tls_.enabled && mysql_get_ssl_cipher(h.mysql) == nullptr) {
+    const Error unsupported(ErrorKind::rejected, "the server does not support TLS");
+    co_return TlsPreference::Outcome{
+        fail_at(ErrorStep::tls, net::with_fix(unsupported, net::Mistake::tls_unwanted))};
+  }
+  if (!h.is_local) net::enable_keepalive(mysql_get_socket(h.mysql));
+  greeting_ = sanitize(mysql_get_server_info(h.mysql));
+  handle_ = std::move(handle);
+  opened_ = clock_.steady();
+  co_return TlsPreference::Outcome{};
+}
+
+/// Succeeds if the library has finished in time, whatever its result.
+Task<Result<void>> MysqlConnection::finish_login(std::shared_ptr<Handle> handle, std::string statement,
+                                                 SteadyTime deadline) {
+  auto& h = *handle;
   Result<void> done;
-  if (tls_.enabled) {
+  if (h.with_tls) {
     const MysqlHandshake handshake{
         server_name(), std::chrono::steady_clock::now() + (deadline - clock_.steady()), &h.stalled};
-    const auto log_in = [handle, handshake, port = to_.port] {
+    const auto turn = [handle, handshake, port = to_.port] {
       const auto with_trust = [&] { handle->trust.run([&] { handle->log_in_with_tls(port, handshake); }); };
       handle->verification ? handle->verification->run(with_trust) : with_trust();
     };
     // The server counts a login that we abort, so none begins just before its deadline.
-    done = co_await turns_->run(log_in, *lane_, deadline - ((deadline - clock_.steady()) / 4));
+    done = co_await turns_->run(turn, *lane_, deadline - ((deadline - clock_.steady()) / 4));
     if (h.connected == nullptr && h.stalled >= 0) {
       const Error timeout(ErrorKind::timeout, "timed out while connecting");
       co_return std::unexpected(login_timed_out(std::exchange(h.stalled, -1), std::move(statement),
@@ -431,17 +483,6 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
           login_timed_out(duplicate_socket(mysql_get_socket(h.mysql)), std::move(statement), done.error()));
   }
   if (!done) co_return fail_at(ErrorStep::login, done.error());
-  *lane_ = HandshakeTurns::Lane::healthy;
-  if (h.connected == nullptr) co_return std::unexpected(login_failed(h));
-
-  for (auto* backoff : backoffs_->all()) backoff->succeeded();
-  if (tls_.enabled && mysql_get_ssl_cipher(h.mysql) == nullptr)
-    co_return fail_at(ErrorStep::tls, net::with_fix({ErrorKind::rejected, "the server does not support TLS"},
-                                                    net::Mistake::tls_unwanted));
-  if (!h.is_local) net::enable_keepalive(mysql_get_socket(h.mysql));
-  greeting_ = sanitize(mysql_get_server_info(h.mysql));
-  handle_ = std::move(handle);
-  opened_ = clock_.steady();
   co_return done;
 }
 
@@ -455,7 +496,7 @@ Error MysqlConnection::login_timed_out(int socket, std::string statement, const 
   return timeout;
 }
 
-Error MysqlConnection::login_failed(Handle& handle) {
+TlsPreference::Outcome MysqlConnection::login_failed(Handle& handle) {
   auto code = mysql_errno(handle.mysql);
   std::string text = mysql_error(handle.mysql);
   if (handle.verification && !handle.verification->failure().empty()) {
@@ -463,9 +504,16 @@ Error MysqlConnection::login_failed(Handle& handle) {
     text = "TLS/SSL error: " + handle.verification->failure();
   }
   if (mysql_login_step(code) == ErrorStep::connect)
-    return mysql_connect_failure(text, handle.connect_error, handle.is_local).at(ErrorStep::connect);
+    return {fail_at(ErrorStep::connect, mysql_connect_failure(text, handle.connect_error, handle.is_local))};
   auto error = mysql_failure(code, text, login_.password.value).at(mysql_login_step(code));
-  if (code == kAccessDenied && !tokens_) error = with_login_fix(error, login_, tls_);
+  const bool is_broken_off =
+      code == CR_SSL_CONNECTION_ERROR || code == kBadHandshake || error.kind() == ErrorKind::refused;
+  if (tls_preference_ && handle.has_begun_tls() && is_broken_off) return {std::unexpected(error), true};
+
+  const bool is_tls_off = !tls_.enabled && !tls_preference_;
+  if (code == kAccessDenied && !tokens_)
+    error = with_login_fix(error, login_, tls_, handle.has_begun_tls(), is_tls_off);
+  if (code == kInsecureTransport && is_tls_off) error = net::with_fix(error, net::Mistake::tls_missing);
   if (code == kUserLimitReached)
     error =
         error.reworded(error.message() + ": probe this target from fewer daemons, or raise the user's limit");
@@ -474,7 +522,9 @@ Error MysqlConnection::login_failed(Handle& handle) {
     backoffs_->logins.failed(error, clock_.steady());
     if (tokens_) tokens_->rejected();
   }
-  if ((!is_of_the_client(code) && code != kBadHandshake) || error.kind() == ErrorKind::refused) return error;
+  if ((!is_of_the_client(code) && code != kBadHandshake) || error.kind() == ErrorKind::refused)
+    return {std::unexpected(error),
+            !handle.with_tls && (code == kAccessDenied || code == kInsecureTransport)};
 
   // The handshake was aborted, over a certificate or an authentication plugin that we do not allow.
   auto message = error.message();
@@ -489,7 +539,7 @@ Error MysqlConnection::login_failed(Handle& handle) {
                          "; retries slow down so that the server does not block this host (restart "
                          "quorumwatch to retry now)");
   backoffs_->handshakes.failed(error, clock_.steady());
-  return error;
+  return {std::unexpected(error)};
 }
 
 Task<Result<void>> MysqlConnection::finish_statement(Handle& handle, SteadyTime deadline) {
@@ -561,8 +611,9 @@ Task<Result<SqlAnswer>> MysqlConnection::execute(std::string statement, SteadyTi
 
   answer.end(clock_);
   if (is_of_the_client(mysql_errno(h.mysql)))
-    co_return std::unexpected(mysql_failure(h.mysql, login_.password.value));
-  if (mysql_errno(h.mysql) != 0) answer.rows = std::unexpected(mysql_failure(h.mysql, login_.password.value));
+    co_return std::unexpected(mysql_statement_failure(h.mysql, login_.password.value));
+  if (mysql_errno(h.mysql) != 0)
+    answer.rows = std::unexpected(mysql_statement_failure(h.mysql, login_.password.value));
   handle_ = std::move(handle);
   co_return answer;
 }

@@ -5,6 +5,7 @@
 #include "probes/common/connections/backoff.hpp"
 #include "probes/common/connections/handshake_turns.hpp"
 #include "probes/common/connections/sql_answer.hpp"
+#include "probes/common/connections/tls_preference.hpp"
 #include "probes/common/login/login_tokens.hpp"
 #include "probes/probe.hpp"
 
@@ -17,14 +18,21 @@ inline constexpr Backoff::Policy kMysqlHandshakeBackoff{1, std::chrono::seconds(
 /// The start of a statement, for messages: "SHOW GLOBAL STATUS".
 std::string_view mysql_statement_name(std::string_view statement);
 
+/// How the connections to a target's servers are encrypted.
+struct MysqlTls {
+  config::TlsOptions required;  ///< the `tls` key
+  bool verifies_name = true;
+  bool is_preferred = false;  ///< there is no `tls` key: TLS is used if it works, and nothing is verified
+};
+
 /// One persistent connection to MySQL or MariaDB, and the only user of MariaDB Connector/C. It sets no
 /// session variables, because a proxy may share the session with other clients.
 class MysqlConnection {
  public:
   /// `to`: as from parse_mysql_member(). A Unix socket does not use `tls`. `tokens`, if set, replace the
   /// password before each login.
-  MysqlConnection(const ProbeContext& context, net::HostPort to, config::TlsOptions tls, Login login,
-                  bool verifies_name, std::shared_ptr<LoginTokens> tokens);
+  MysqlConnection(const ProbeContext& context, net::HostPort to, MysqlTls tls, Login login,
+                  std::shared_ptr<LoginTokens> tokens);
 
   /// A new connection for the write check, within the same connection limit.
   MysqlConnection for_writes() const;
@@ -53,8 +61,11 @@ class MysqlConnection {
   struct Backoffs;
   Task<Result<void>> open(std::string statement, SteadyTime deadline);
   Task<Result<void>> open_at(std::string address, std::string statement, SteadyTime deadline);
+  Task<TlsPreference::Outcome> log_in(bool with_tls, std::string address, std::string statement,
+                                      SteadyTime deadline);
+  Task<Result<void>> finish_login(std::shared_ptr<Handle> handle, std::string statement, SteadyTime deadline);
   Error login_timed_out(int socket, std::string statement, const Error& cause);
-  Error login_failed(Handle& handle);
+  TlsPreference::Outcome login_failed(Handle& handle);
   std::string server_name() const { return tls_.server_name.empty() ? to_.host : tls_.server_name; }
   Task<Result<void>> finish_statement(Handle& handle, SteadyTime deadline);
   Task<Result<void>> finish_call(Handle& handle, SteadyTime deadline, std::string_view doing);
@@ -68,6 +79,7 @@ class MysqlConnection {
   config::TlsOptions tls_;
   Login login_;
   bool verifies_name_;
+  std::shared_ptr<TlsPreference> tls_preference_;  ///< null if the configuration decides
   std::shared_ptr<LoginTokens> tokens_;
   std::shared_ptr<net::ConnectionLimit> limit_;
   /// Write connections are replaced after each failure, so they share their pauses.

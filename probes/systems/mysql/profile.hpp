@@ -18,10 +18,9 @@ inline constexpr ProblemProfile kProblems[] = {
      .metric = metric::kMysqlCommitsHanging,
      .first_step = "Check the semi-synchronous replicas, and the free disk space on the primary. Do not "
                    "delete binary logs that a replica still needs."},
-    {.code = ProblemCode::no_majority,
-     .metric = metric::kMysqlPrimaryComponents,
-     .first_step = "Do not bootstrap a new primary component unless the other nodes are definitely down."},
-    {.code = ProblemCode::group_split, .metric = metric::kMysqlPrimaryComponents}};
+    {.code = ProblemCode::quorum_lost,
+     .first_step = "Do not bootstrap a new primary component, or force a new group membership, unless the "
+                   "other nodes are definitely down."}};
 
 inline constexpr std::string_view kNotReady[] = {"1053"};  // ER_SERVER_SHUTDOWN
 

@@ -82,6 +82,7 @@ struct Options {
   AwsIamOptions aws_iam;
   std::string database = "postgres";
   std::optional<std::string> sslmode;
+  bool has_tls_key = false;  ///< including `tls: false`
   std::string clock_profile = "default";
   bool read_check = true;
   bool write_check = false;
@@ -313,6 +314,7 @@ void declare(config::Fields& fields, Options& options) {
   options.access = read_access(fields, kPort,
                                "Address of the primary and of each standby. Do not list connection poolers. "
                                "The default port is 5432.");
+  options.has_tls_key = fields.is_set("tls");
   fields.required("username", &options.username, "A role that is a member of pg_monitor.");
   fields.optional("password_file", &options.password,
                   "The role's password. Required if the server uses password authentication.");
@@ -321,9 +323,9 @@ void declare(config::Fields& fields, Options& options) {
       "database", &options.database,
       "The database to connect to. If it does not exist, postgres or template1 is used, with a warning.");
   fields.optional("sslmode", &options.sslmode,
-                  "The libpq TLS mode: disable, require, verify-ca or verify-full. The default is "
-                  "verify-full if 'tls' is set (require with insecure_skip_verify), otherwise disable. "
-                  "verify-ca and verify-full require tls.ca_file.");
+                  "The libpq TLS mode: disable, prefer, require, verify-ca or verify-full. The default is "
+                  "prefer without 'tls', disable with 'tls: false', and otherwise verify-full (require with "
+                  "insecure_skip_verify). verify-ca and verify-full require tls.ca_file.");
   clock_profile_field(fields, options.clock_profile);
   options.read_check = read_check_field(fields, "the probe's own queries");
   options.write_check = write_check_and_failover_fields(
@@ -332,7 +334,7 @@ void declare(config::Fields& fields, Options& options) {
 
 std::string sslmode(const Options& options) {
   if (options.sslmode) return *options.sslmode;
-  if (!options.access.tls.enabled) return "disable";
+  if (!options.access.tls.enabled) return options.has_tls_key ? "disable" : "prefer";
   return options.access.tls.insecure_skip_verify ? "require" : "verify-full";
 }
 
@@ -341,9 +343,10 @@ void check(config::Fields& fields, const Options& options) {
   const bool verifies = mode == "verify-ca" || mode == "verify-full";
   fields.check("username", !options.username.empty(), "must not be empty");
   fields.check("database", !options.database.empty(), "must not be empty");
-  fields.check(
-      "sslmode", mode == "disable" || mode == "require" || mode == "verify-ca" || mode == "verify-full",
-      "must be disable, require, verify-ca or verify-full (allow and prefer fall back to plain text)");
+  fields.check("sslmode", mode == "disable" || mode == "prefer" || mode == "require" || verifies,
+               "must be disable, prefer, require, verify-ca or verify-full");
+  fields.check("sslmode", mode != "prefer" || !(options.has_tls_key || options.access.tls.enabled),
+               "'prefer' cannot be combined with 'tls'");
   fields.check("sslmode", mode != "disable" || !options.access.tls.enabled,
                "'disable' cannot be combined with 'tls'");
   fields.check(options.sslmode ? "sslmode" : "tls", !verifies || !options.access.tls.ca_file.value.empty(),
@@ -384,10 +387,11 @@ ProbeMaker read(config::Fields& fields) {
   return with_certificates(options.access.tls, make, {.greeting = net::Greeting::postgres});
 }
 
-constexpr std::array<const MetricFamily*, 11> kFamilies{
-    &kPostgresReadOnly,    &kPostgresReplayPaused,        &kPostgresSynchronous, &kPostgresCommitsHanging,
-    &kPostgresSlotActive,  &kPostgresSlotRetained,        &kPostgresSlotLost,    &kPostgresHidden,
-    &kPostgresSlotStalled, &kPostgresSubscriptionStopped, &kSplitBrainManaged};
+constexpr std::array<const MetricFamily*, 10> kFamilies{
+    &kPostgresReadOnly,       &kPostgresReplayPaused, &kPostgresSynchronous,
+    &kPostgresCommitsHanging, &kPostgresSlotActive,   &kPostgresSlotRetained,
+    &kPostgresSlotLost,       &kPostgresSlotStalled,  &kPostgresSubscriptionStopped,
+    &kSplitBrainManaged};
 
 /// The commands select a server with -h alone. These functions let it be HOST/PORT.
 void add_postgres_port_functions(RunbookVariables& variables) {

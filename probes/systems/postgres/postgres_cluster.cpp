@@ -96,8 +96,7 @@ Facts PostgresCluster::read(const std::vector<PostgresOutcome>& outcomes) {
     kept_.at(said.member)->consumers.add_readings(said, member_is_missing, facts);
     add_position(said, facts);
     add_senders(said, facts);
-    add_postgres_readings(said, hides_history(said), primary_slots_for(said),
-                          kept_.at(said.member)->waiting_commits, facts);
+    add_postgres_readings(said, primary_slots_for(said), kept_.at(said.member)->waiting_commits, facts);
     if (said.told_all) add_warnings(said, facts);
     if (primaries > 1 && hides_history(said)) {
       facts.warnings.push_back(

@@ -51,9 +51,10 @@ bool is_failed_postgres_login(const Error& error) {
   return code.empty() || code.starts_with("28") || code == "42501" || code == kNoSuchDatabase;
 }
 
-ErrorStep postgres_handshake_step(const PGconn* conn) {
+ErrorStep postgres_handshake_step(const PGconn* conn, bool requires_tls) {
   const auto status = PQstatus(conn);
-  if (status == CONNECTION_SSL_STARTUP) return ErrorStep::tls;
+  // A frozen server does not answer the request for TLS either, which is no problem with TLS.
+  if (status == CONNECTION_SSL_STARTUP) return requires_tls ? ErrorStep::tls : ErrorStep::login;
   const bool logs_in = status == CONNECTION_AWAITING_RESPONSE || status == CONNECTION_AUTH_OK;
   return logs_in ? ErrorStep::login : ErrorStep::connect;
 }
@@ -80,6 +81,12 @@ struct PostgresConnection::Handle {
   PGconn* conn;
   PostgresPollingStatusType polled = PGRES_POLLING_WRITING;
   bool told_to_end = false;
+
+  // The state of the login. These are copies, because libpq's own may be in use by a thread.
+  bool with_tls = false;           ///< if the server offers it
+  bool negotiates_tls = false;     ///< the request for TLS or the handshake is in progress
+  bool has_begun_tls = false;      ///< the server has agreed to TLS
+  bool has_used_password = false;  ///< the server has requested it
 };
 
 PostgresConnection::PostgresConnection(net::Net& net, const Clock& clock, HandshakeTurns& turns,
@@ -89,11 +96,15 @@ PostgresConnection::PostgresConnection(net::Net& net, const Clock& clock, Handsh
       turns_(turns),
       to_(std::move(to)),
       login_(std::move(login)),
-      limit_(std::make_shared<net::ConnectionLimit>(clock, net::ConnectionLimit::Mode::strict)) {}
+      limit_(std::make_shared<net::ConnectionLimit>(clock, net::ConnectionLimit::Mode::strict)),
+      tls_preference_(login_.sslmode == "prefer"
+                          ? std::make_shared<TlsPreference>(clock, to_.print(), Backoff::kLogin)
+                          : nullptr) {}
 
 PostgresConnection::~PostgresConnection() = default;
 PostgresConnection::PostgresConnection(PostgresConnection&&) noexcept = default;
 
+/// pg_hba.conf has separate lines for replication, so this connection makes its own choice about TLS.
 PostgresConnection PostgresConnection::for_replication() const {
   PostgresConnection other(net_, clock_, turns_, to_, login_);
   other.login_.replication = true;
@@ -104,6 +115,7 @@ PostgresConnection PostgresConnection::for_replication() const {
 PostgresConnection PostgresConnection::sibling(HandshakeTurns& turns, const char* purpose) const {
   PostgresConnection other(net_, clock_, turns, to_, login_);
   other.purpose_ = purpose;
+  other.tls_preference_ = tls_preference_;
   other.limit_ = limit_;
   return other;
 }
@@ -216,47 +228,80 @@ Task<Result<void>> PostgresConnection::open_database(std::string database, Stead
 
 Task<Result<void>> PostgresConnection::open_at(std::string address, std::string database,
                                                SteadyTime deadline) {
-  if (!abandoned_.expired()) {
-    if (step_ < ErrorStep::login) {
-      co_return fail(ErrorKind::internal,
-                     "the previous connection attempt has not returned: quorumwatch may be short of CPU, or "
-                     "blocked on a TLS file");
-    }
-    const Error busy(
-        ErrorKind::rejected,
-        "the previous login is still hashing the password: the server requires too many SCRAM iterations");
-    co_return fail_at(ErrorStep::login, busy);
+  const TlsPreference::Attempt attempt = [&](bool with_tls) {
+    return log_in(with_tls ? login_.sslmode : "disable", address, database, deadline);
+  };
+  if (tls_preference_) co_return co_await tls_preference_->connect(attempt);
+  const auto outcome = co_await log_in(login_.sslmode, address, database, deadline);
+  co_return outcome.result;
+}
+
+Result<void> PostgresConnection::check_previous_login() const {
+  if (abandoned_.expired()) return {};
+  if (step_ < ErrorStep::login) {
+    return fail(ErrorKind::internal,
+                "the previous connection attempt has not returned: quorumwatch may be short of CPU, or "
+                "blocked on a TLS file");
   }
+  const Error busy(
+      ErrorKind::rejected,
+      "the previous login is still hashing the password: the server requires too many SCRAM iterations");
+  return fail_at(ErrorStep::login, busy);
+}
+
+Task<TlsPreference::Outcome> PostgresConnection::log_in(std::string sslmode, std::string address,
+                                                        std::string database, SteadyTime deadline) {
+  using Outcome = TlsPreference::Outcome;
+  if (const auto ended = check_previous_login(); !ended) co_return Outcome{ended};
   const auto admitted = co_await limit_->admit(address, request_name(), deadline);
-  if (!admitted) co_return admitted;
+  if (!admitted) co_return Outcome{admitted};
   auto trust = login_.ca_file.empty() ? net::LibraryTrust() : net::LibraryTrust(login_.ca_file);
   auto login = login_;
   login.ca_file = trust.file();
+  login.sslmode = std::move(sslmode);
   const PostgresParameters parameters(login, database, to_, address);
   auto* const conn = PQconnectStartParams(parameters.keys().data(), parameters.values().data(), 0);
-  if (conn == nullptr) co_return fail(ErrorKind::internal, "not enough memory for a connection");
+  if (conn == nullptr) co_return Outcome{fail(ErrorKind::internal, "not enough memory for a connection")};
   auto handle = std::make_shared<Handle>(conn);
   handle->trust = std::move(trust);
+  handle->with_tls = login.sslmode != "disable";
   peer_ = address;
   step_ = ErrorStep::connect;
   PQsetErrorVerbosity(conn, PQERRORS_VERBOSE);
   PQsetNoticeReceiver(conn, &Handle::hear, handle.get());
   if (PQstatus(conn) == CONNECTION_BAD) {
-    co_return fail_at(step_, failure(PQerrorMessage(conn), "could not connect"));
+    co_return Outcome{fail_at(step_, failure(PQerrorMessage(conn), "could not connect"))};
   }
   keep_receive_buffer_small(PQsocket(conn));
   const auto shaken = co_await shake_hands(handle, deadline);
-  if (!shaken) co_return fail_at(step_, shaken.error());
+  if (!shaken) co_return Outcome{fail_at(step_, shaken.error()), depends_on_tls(*handle, shaken.error())};
   step_ = ErrorStep::request;
   PQsetnonblocking(conn, 1);
   handle_ = std::move(handle);
   opened_ = clock_.steady();
-  co_return Result<void>();
+  co_return Outcome{};
+}
+
+bool PostgresConnection::depends_on_tls(const Handle& handle, const Error& error) const {
+  if (error.kind() == ErrorKind::timeout) return handle.negotiates_tls && handle.has_begun_tls;
+  if (error.kind() == ErrorKind::canceled || error.kind() == ErrorKind::internal) return false;
+  if (handle.negotiates_tls) return true;
+  if (handle.with_tls && !handle.has_begun_tls) return false;
+  // A password that was rejected under TLS is never repeated in plain text.
+  if (handle.has_used_password && !login_.password.empty()) return false;
+  // With TLS 1.3, a server that demands a client certificate may reset the connection after the handshake.
+  if (error.kind() == ErrorKind::refused) return handle.has_begun_tls;
+  // What remains is pg_hba.conf, a pooler's equivalent of it, or a method that libpq cannot use.
+  const auto& code = error.code();
+  return code.empty() || code.starts_with("28") || code == kProtocolViolation;
 }
 
 Task<Result<void>> PostgresConnection::shake_hands(std::shared_ptr<Handle> handle, SteadyTime deadline) {
   while (handle->polled != PGRES_POLLING_OK) {
-    step_ = std::max(step_, postgres_handshake_step(handle->conn));
+    handle->negotiates_tls = PQstatus(handle->conn) == CONNECTION_SSL_STARTUP;
+    handle->has_begun_tls = PQsslInUse(handle->conn) == 1;
+    handle->has_used_password = PQconnectionUsedPassword(handle->conn) == 1;
+    step_ = std::max(step_, postgres_handshake_step(handle->conn, !tls_preference_));
     const auto what = handle->polled == PGRES_POLLING_READING ? stream_descriptor::wait_read
                                                               : stream_descriptor::wait_write;
     const auto came = co_await wait_for(PQsocket(handle->conn), what, deadline, "connecting");
@@ -282,7 +327,10 @@ Task<Result<void>> PostgresConnection::shake_hands(std::shared_ptr<Handle> handl
     }
     if (!polled) co_return std::unexpected(polled.error());
     abandoned_.reset();
-    if (handle->polled == PGRES_POLLING_FAILED) {
+    // With sslmode prefer, libpq reconnects without TLS after almost any failure, and would send the password
+    // again. It has sent nothing on the new connection yet.
+    const bool reconnects = step_ > ErrorStep::connect && PQstatus(handle->conn) == CONNECTION_STARTED;
+    if (handle->polled == PGRES_POLLING_FAILED || reconnects) {
       co_return std::unexpected(failure(PQerrorMessage(handle->conn), "could not connect"));
     }
   }

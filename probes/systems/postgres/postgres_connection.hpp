@@ -11,6 +11,7 @@
 #include "probes/common/connections/backoff.hpp"
 #include "probes/common/connections/descriptor_wait.hpp"
 #include "probes/common/connections/handshake_turns.hpp"
+#include "probes/common/connections/tls_preference.hpp"
 #include "probes/common/login/login_tokens.hpp"
 
 namespace qw::probes {
@@ -97,6 +98,10 @@ class PostgresConnection {
   Task<Result<void>> open_any_database(SteadyTime deadline);
   Task<Result<void>> open_database(std::string database, SteadyTime deadline);
   Task<Result<void>> open_at(std::string address, std::string database, SteadyTime deadline);
+  Task<TlsPreference::Outcome> log_in(std::string sslmode, std::string address, std::string database,
+                                      SteadyTime deadline);
+  Result<void> check_previous_login() const;
+  bool depends_on_tls(const Handle& handle, const Error& error) const;
   Task<Result<void>> shake_hands(std::shared_ptr<Handle> handle, SteadyTime deadline);
   Task<Result<PostgresExchange>> exchange_once(PostgresStatements statements, SteadyTime deadline);
   Task<Result<PostgresExchange>> talk(std::vector<std::string> statements, SteadyTime deadline);
@@ -117,6 +122,7 @@ class PostgresConnection {
   /// statement_timeout does not end a backend that waits for a disk, or for a lock during startup.
   std::shared_ptr<net::ConnectionLimit> limit_;
   Backoff logins_;
+  std::shared_ptr<TlsPreference> tls_preference_;  ///< only with sslmode prefer
   std::shared_ptr<Handle> handle_;
   std::weak_ptr<Handle> abandoned_;  ///< in a handshake that a thread has not done with
   SteadyTime opened_;

@@ -69,7 +69,8 @@ PostgresParameters::PostgresParameters(const PostgresLogin& login, const std::st
                   {"sslsni", "1"},
                   {"ssl_min_protocol_version", "TLSv1.2"},
                   {"gssencmode", "disable"},
-                  {"channel_binding", "prefer"},
+                  // Binding fails behind a proxy that terminates TLS, and with some kinds of certificate.
+                  {"channel_binding", login.sslmode == "prefer" ? "disable" : "prefer"},
                   {"target_session_attrs", "any"}} {
   // A name is only for the certificate: with one, a server could also have us ask for Kerberos tickets, which
   // waits for others.

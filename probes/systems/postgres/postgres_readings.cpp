@@ -56,10 +56,6 @@ const MetricFamily kPostgresSlotLost{
      .what = "slot_lost",
      .label = "slot",
      .text = "the server has invalidated the replication slot"}};
-const MetricFamily kPostgresHidden{"quorumwatch_postgres_hidden", MetricType::gauge,
-                                   "1 for each part that the role lacks permission to read: identity, "
-                                   "receiver, senders, slots, commits or history (timeline history).",
-                                   "member part"};
 
 namespace {
 
@@ -111,8 +107,7 @@ std::optional<double> count_hanging_commits(const PostgresSaid& server,
 
 }  // namespace
 
-void add_postgres_readings(const PostgresSaid& server, bool history_hidden,
-                           std::span<const PostgresSlot> primary_slots,
+void add_postgres_readings(const PostgresSaid& server, std::span<const PostgresSlot> primary_slots,
                            std::vector<PostgresCommit>& waiting_commits, Facts& into) {
   const auto out = Readings(into).of("member", server.member);
   if (!server.in_recovery) out.add(kPostgresReadOnly, server.read_only);
@@ -139,8 +134,6 @@ void add_postgres_readings(const PostgresSaid& server, bool history_hidden,
     }
     of_slot.add(kPostgresSlotRetained, slot.retained);
   }
-  for (const auto part : server.hidden) out.of("part", part).add(kPostgresHidden, 1);
-  if (history_hidden) out.of("part", "history").add(kPostgresHidden, 1);
 }
 
 }  // namespace qw::probes

@@ -146,7 +146,6 @@ TEST(Postgres, SeesAHealthyPairAsItIs) {
   EXPECT_LT(value(round, "quorumwatch_postgres_slot_retained_bytes", "slot", "postgres_2").value_or(-1), 1e8);
   EXPECT_EQ(value(round, "quorumwatch_postgres_read_only"), 0);
   EXPECT_EQ(value(round, "quorumwatch_postgres_replay_paused"), 0);
-  EXPECT_FALSE(value(round, "quorumwatch_postgres_hidden")) << "pg_monitor is enough";
   EXPECT_EQ(value(round, "quorumwatch_postgres_commits_hanging"), 0);
   EXPECT_EQ(warnings_in(round), "");
   EXPECT_TRUE(round.facts->claims[1].hears_leader);
@@ -376,7 +375,7 @@ TEST(Postgres, WithoutTheRightToReadHistoriesASplitBrainHasNoSize) {
   write_rows(lab.node("postgres-1"), 10);
   const Round split = watched.until([](const Round& round) { return split_brain(round) == 1; });
   EXPECT_FALSE(value(split, "quorumwatch_split_brain_diverged_bytes"));
-  EXPECT_EQ(value(split, "quorumwatch_postgres_hidden", "part", "history"), 1);
+  EXPECT_TRUE(warnings_in(split).contains("ALTER ROLE monitor REPLICATION")) << warnings_in(split);
   expect_alert(watched, "QuorumwatchSplitBrain");
   // The other of the two ways: a function that reads files.
   for (const auto* statement :
@@ -691,10 +690,9 @@ TEST(Postgres, ARoleWithLessThanPgMonitorIsToldWhatItDoesNotSee) {
   EXPECT_EQ(value(round, "quorumwatch_leaders"), 1) << "the role of each server is everybody's to know";
   EXPECT_TRUE(lag_bytes(round, standby)) << "so is its position";
   EXPECT_FALSE(link_up(round, standby)) << "unknown, not 'down'";
-  EXPECT_EQ(value(round, "quorumwatch_postgres_hidden", "part", "receiver"), 1);
-  EXPECT_EQ(value(round, "quorumwatch_postgres_hidden", "part", "senders"), 1);
+  EXPECT_EQ(value(round, "quorumwatch_target_incomplete", "reason", "permission"), 1);
   EXPECT_TRUE(warnings_in(round).contains("GRANT pg_monitor TO nobody")) << warnings_in(round);
-  expect_alert(watched, "QuorumwatchReplicationHidden");
+  expect_alert(watched, "QuorumwatchMonitoringIncomplete");
 }
 
 TEST(Postgres, APrimaryThatIsKeptFromWritingDoesNotLead) {

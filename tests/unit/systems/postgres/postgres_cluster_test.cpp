@@ -176,7 +176,6 @@ TEST_F(PostgresClusterTest, ForksComeFromTheHistoryOfTheTimelineThatLeads) {
   cluster_.learn_history(*newer.said, now_, fail(ErrorKind::rejected, "no"));
   EXPECT_FALSE(cluster_.wants_history(*newer.said, now_ + 1s)) << "not in every round";
   EXPECT_TRUE(cluster_.wants_history(*newer.said, now_ + 1min));
-  EXPECT_EQ(reading_of(poll({newer}), "quorumwatch_postgres_hidden", "10.0.0.2:5432", "history"), 1);
   EXPECT_TRUE(poll({newer}).warnings.empty()) << "nobody misses it";
 
   cluster_.learn_history(*newer.said, now_,

@@ -149,7 +149,12 @@ class ScriptedPostgres {
     co_await asio::this_coro::throw_if_cancelled(false);
     const PostgresScript& script = state->script;
     std::array<char, 8192> chunk;
-    const auto startup = co_await socket.async_read_some(asio::buffer(chunk), kToken);
+    auto startup = co_await socket.async_read_some(asio::buffer(chunk), kToken);
+    constexpr std::size_t kTlsRequestBytes = 8;
+    if (std::get<1>(startup) == kTlsRequestBytes) {
+      co_await say(*state, socket, "N", false);
+      startup = co_await socket.async_read_some(asio::buffer(chunk), kToken);
+    }
     if (std::get<0>(startup)) co_return;
     const std::string_view told(chunk.data(), std::get<1>(startup));
     if (!told.contains(std::string("database") + '\0' + script.only_database)) {

@@ -47,20 +47,22 @@ TEST(PostgresConfiguration, RefusesWhatContradictsItself) {
   const struct {
     GivenFields::Values values;
     std::string problem;
-  } cases[]{{{{"members", {}}}, "members: needs at least one address"},
-            {{{"members", {"a:1", "a:1"}}}, "members: a:1 is listed twice"},
-            {{{"members", {"a b"}}}, "members: 'a b'"},
-            {{{"username", {""}}}, "username: must not be empty"},
-            {{{"database", {""}}}, "database: must not be empty"},
-            {{{"sslmode", {"prefer"}}}, "sslmode: must be disable, require, verify-ca or verify-full"},
-            {{{"sslmode", {"disable"}}, {"tls.ca_file", {"ca"}}},
-             "sslmode: 'disable' cannot be combined with 'tls'"},
-            {{{"sslmode", {"verify-full"}}}, "sslmode: 'verify-full' needs tls.ca_file"},
-            {{{"tls.cert_file", {"c"}}, {"tls.key_file", {"k"}}}, "tls: 'verify-full' needs tls.ca_file"},
-            {{{"sslmode", {"verify-ca"}}, {"tls.ca_file", {"ca"}}, {"tls.insecure_skip_verify", {"true"}}},
-             "sslmode: cannot be combined with tls.insecure_skip_verify"},
-            {{{"sslmode", {"verify-ca"}}, {"tls.ca_file", {"ca"}}, {"tls.server_name", {"n"}}},
-             "tls: server_name is only used with sslmode verify-full"}};
+  } cases[]{
+      {{{"members", {}}}, "members: needs at least one address"},
+      {{{"members", {"a:1", "a:1"}}}, "members: a:1 is listed twice"},
+      {{{"members", {"a b"}}}, "members: 'a b'"},
+      {{{"username", {""}}}, "username: must not be empty"},
+      {{{"database", {""}}}, "database: must not be empty"},
+      {{{"sslmode", {"allow"}}}, "sslmode: must be disable, prefer, require, verify-ca or verify-full"},
+      {{{"sslmode", {"prefer"}}, {"tls.ca_file", {"ca"}}}, "sslmode: 'prefer' cannot be combined with 'tls'"},
+      {{{"sslmode", {"disable"}}, {"tls.ca_file", {"ca"}}},
+       "sslmode: 'disable' cannot be combined with 'tls'"},
+      {{{"sslmode", {"verify-full"}}}, "sslmode: 'verify-full' needs tls.ca_file"},
+      {{{"tls.cert_file", {"c"}}, {"tls.key_file", {"k"}}}, "tls: 'verify-full' needs tls.ca_file"},
+      {{{"sslmode", {"verify-ca"}}, {"tls.ca_file", {"ca"}}, {"tls.insecure_skip_verify", {"true"}}},
+       "sslmode: cannot be combined with tls.insecure_skip_verify"},
+      {{{"sslmode", {"verify-ca"}}, {"tls.ca_file", {"ca"}}, {"tls.server_name", {"n"}}},
+       "tls: server_name is only used with sslmode verify-full"}};
   for (const auto& one : cases) {
     GivenFields::Values values{{"members", {"db:5432"}}, {"username", {"monitor"}}};
     for (const auto& [key, value] : one.values) values[key] = value;
@@ -94,6 +96,10 @@ TEST(PostgresError, IsOneLineInOurWordsWithoutTheSecret) {
       {where + "server closed the connection unexpectedly\n\tThis probably means\n", ErrorKind::refused,
        "closed by peer"},
       {where + "SSL SYSCALL error: EOF detected\n", ErrorKind::refused, "closed by peer"},
+      {where + "SSL error: unexpected eof while reading\n", ErrorKind::refused, "closed by peer"},
+      {where + "SSL SYSCALL error: Connection timed out\n", ErrorKind::timeout, "connection timed out"},
+      {where + "FATAL:  28000: alice@example.org is banned\nLOCATION:  exec_stmt_raise, pl_exec.c:3911\n",
+       ErrorKind::rejected, "a login trigger raised an error: see the server log (SQLSTATE 28000)"},
       {where + "No route to host\n", ErrorKind::unreachable, "No route to host"},
       {where + "FATAL:  28P01: password authentication failed for user \"m\"\nLOCATION:  auth_failed, "
                "auth.c:326\n",
@@ -255,6 +261,15 @@ TEST_F(PostgresServerTest, SaysWhatTheServerSaid) {
   EXPECT_EQ(starting.message(), "the database system is starting up (SQLSTATE 57P03)");
   EXPECT_EQ(starting.kind(), ErrorKind::rejected);
   EXPECT_EQ(starting.code(), "57P03");
+}
+
+TEST_F(PostgresServerTest, WithholdsMessagesThatCanQuoteData) {
+  const auto invalid =
+      fatal("22P02", "invalid input syntax for type integer: \"alice@example.org\"", "pg_strtoint32");
+  for (const auto& error : {refusal({.greets = invalid}), refusal({.replies = ready() + invalid})}) {
+    EXPECT_EQ(error.code(), "22P02");
+    EXPECT_FALSE(error.message().contains("alice")) << error.message();
+  }
 }
 
 TEST_F(PostgresServerTest, AnOldServerThatCannotWriteItsCacheFileHasAFullDisk) {
