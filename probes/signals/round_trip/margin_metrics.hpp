@@ -11,21 +11,16 @@ inline constexpr MetricFamily kElectionMargin{
     .name = "quorumwatch_election_timeout_margin_ratio",
     .type = MetricType::gauge,
     .help =
-        "Election timeout divided by 10 round trips. If the method is a source of "
-        "quorumwatch_member_rtt_seconds, the round trip is from a voter to its leader or to the nearest "
-        "majority, whichever is further, and below 1, network latency alone can cause elections. Any other "
-        "method, such as http, uses the daemon's response time (quorumwatch_rtt_p99_seconds without isolated "
-        "slow responses). The shipped rules and panels ignore those series.",
+        "Election timeout divided by 10 round trips from a voter to its leader or to the nearest majority, "
+        "whichever is further. Below 1, network latency alone can cause elections. method is a source of "
+        "quorumwatch_member_rtt_seconds.",
     .labels = "member method"};
 inline constexpr MetricFamily kHeartbeatMargin{
     .name = "quorumwatch_heartbeat_margin_ratio",
     .type = MetricType::gauge,
     .help =
-        "Heartbeat interval divided by one round trip. If the method is a source of "
-        "quorumwatch_member_rtt_seconds, the round trip is from a voter to its leader or to the nearest "
-        "majority, whichever is further. Any other method, such as http, uses the daemon's response time "
-        "(quorumwatch_rtt_p99_seconds without isolated slow responses). The shipped rules and panels ignore "
-        "those series.",
+        "Heartbeat interval divided by one round trip from a voter to its leader or to the nearest majority, "
+        "whichever is further. method is a source of quorumwatch_member_rtt_seconds.",
     .labels = "member method"};
 
 struct ConsensusTimeouts {

@@ -7,7 +7,6 @@
 
 #include "daemon/core/model/warnings.hpp"
 #include "probes/signals/round_trip/burst_budget.hpp"
-#include "probes/signals/round_trip/response_margin.hpp"
 #include "probes/signals/round_trip/rtt_route.hpp"
 #include "probes/signals/round_trip/rtt_samples.hpp"
 
@@ -52,7 +51,6 @@ struct RoundTrips::State {
 
   std::map<RouteKey, RttRoute, ByName> routes;
   std::vector<const PacketTrain*> trains;  // reused
-  ResponseMargin margin;
   BurstBudget budget;
   SteadyTime last_seen;
   std::uint64_t left_out = 0;
@@ -66,7 +64,6 @@ RoundTrips& RoundTrips::operator=(RoundTrips&&) noexcept = default;
 
 void RoundTrips::begin() {
   for (auto& [key, route] : state_->routes) route.begin();
-  state_->margin.begin();
   state_->left_out_before = state_->left_out;
 }
 
@@ -97,7 +94,6 @@ void RoundTrips::observe(const Facts& facts) {
     state_->last_seen = std::max(state_->last_seen, trip.asked.received);
   }
   state_->observe_trains(facts.trains);
-  state_->margin.observe(facts);
   state_->budget.now(state_->last_seen);
 }
 
@@ -153,13 +149,9 @@ std::vector<TrainQuestion> RoundTrips::ask_trains() const {
 }
 
 void RoundTrips::report(SteadyTime now, Samples& out) {
-  auto& [routes, trains, margin, budget, last_seen, left_out, left_out_before] = *state_;
+  auto& [routes, trains, budget, last_seen, left_out, left_out_before] = *state_;
   std::erase_if(routes, [&](const auto& entry) { return entry.second.last_asked() + kForgetAfter < now; });
-  for (auto& [key, route] : routes) {
-    write_route(key.member, key.method, route, now, out);
-    if (route.asked()) margin.add(key.member, key.method, route.recent(), now);
-  }
-  margin.report(out);
+  for (auto& [key, route] : routes) write_route(key.member, key.method, route, now, out);
   if (!routes.empty()) write_left_out(left_out, out);
 }
 

@@ -64,30 +64,12 @@ void RecentRtt::add(SteadyTime now, Nanoseconds value) {
   ++bucket->count;
   ++slice.count;
   slice.longest = std::max(slice.longest, value);
-  if (!first_) first_ = now;
-  auto& longest = longest_.at(since_first(now));
-  longest = std::max(longest.value_or(value), value);
 }
 
 std::uint64_t RecentRtt::count(SteadyTime now) {
   std::uint64_t count = 0;
   for (const auto& slice : slices_.window(now)) count += slice.count;
   return count;
-}
-
-std::optional<Nanoseconds> RecentRtt::recurring_longest(SteadyTime now) {
-  std::array<Nanoseconds, 3> longest{};  // in descending order
-  std::size_t used = 0;
-  for (const auto& slice : longest_.window(since_first(now))) {
-    if (!slice) continue;
-    ++used;
-    auto value = *slice;
-    for (auto& kept : longest) {
-      if (value > kept) std::swap(value, kept);
-    }
-  }
-  if (used == 0) return std::nullopt;
-  return longest.at(std::min(used, longest.size()) - 1);
 }
 
 std::optional<Nanoseconds> RecentRtt::quantile(SteadyTime now, double q) {

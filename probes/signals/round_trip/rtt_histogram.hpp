@@ -39,9 +39,6 @@ class RecentRtt {
   /// Nothing where the window is empty. `q` in (0, 1].
   std::optional<Nanoseconds> quantile(SteadyTime now, double q);
   std::uint64_t count(SteadyTime now);
-  /// The longest round trip that was reached in three slices, or in all of them if there are fewer. A single
-  /// stall touches at most two. Unset if the window is empty.
-  std::optional<Nanoseconds> recurring_longest(SteadyTime now);
 
  private:
   static constexpr std::size_t kBuckets = 384;
@@ -57,12 +54,7 @@ class RecentRtt {
   static std::size_t bucket_of(Nanoseconds value);
   static Nanoseconds upper_bound(std::size_t bucket);
 
-  SteadyTime since_first(SteadyTime now) const { return SteadyTime() + (now - first_.value_or(now)); }
-
   TimeSlots<Slice, 6> slices_{std::chrono::seconds(50)};
-  /// These slices count from the first round trip, so that a replay does not depend on the clock's origin.
-  TimeSlots<std::optional<Nanoseconds>, 6> longest_{std::chrono::seconds(50)};
-  std::optional<SteadyTime> first_;
 };
 
 }  // namespace qw::signals

@@ -83,50 +83,17 @@ RoundTrip response(std::string member, std::string method, int start, int millis
           .error = {}};
 }
 
-TEST(ResponseMargin, IsExportedBesideTheMarginBetweenMembers) {
+TEST(SafetyMargin, IgnoresTheResponseTimeOfTheDaemonsProbes) {
   Story story(raft(milliseconds(1000), milliseconds(100)));
   for (int start = 0; start < 20'000; start += 1000) {
     auto look = led_by(start);
     look.facts().member_round_trips = {{"a", "b", "mesh", milliseconds(5)}};
-    look.facts().round_trips = {response("a", "http", start, 200), response("b", "http", start, 200),
-                                response("b", "icmp", start, 100), response("proxy", "http", start, 1)};
+    look.facts().round_trips = {response("a", "http", start, 200)};
     story.round({look});
   }
   EXPECT_DOUBLE_EQ(election_margin(story, "a"), 20);
-  EXPECT_EQ(story.value("election_timeout_margin_ratio{member=a,method=http}"), 0.5);
-  EXPECT_EQ(story.value("heartbeat_margin_ratio{member=a,method=http}"), 0.5);
-  EXPECT_EQ(story.value("election_timeout_margin_ratio{member=b,method=icmp}"), 1);
-  EXPECT_EQ(story.value("election_timeout_margin_ratio{member=b,method=http}"), std::nullopt)
-      << "only the fastest method counts";
-  EXPECT_EQ(story.value("election_timeout_margin_ratio{member=proxy,method=http}"), std::nullopt)
-      << "the proxy has no role in elections";
-}
-
-TEST(ResponseMargin, IgnoresOneStallButNotRecurringDelays) {
-  Story story(raft(milliseconds(1000), milliseconds(100)));
-  const auto margin = [&story](int second, bool is_slow) {
-    auto look = led_by(second * 1000);
-    look.facts().round_trips = {response("a", "http", second * 1000, is_slow ? 800 : 1)};
-    story.round({look});
-    return story.value("heartbeat_margin_ratio{member=a,method=http}").value_or(100);
-  };
-  int second = 0;
-  for (; second < 700; second += 5) ASSERT_GT(margin(second, second >= 330 && second < 375), 1) << second;
-  for (; second < 850; second += 5) margin(second, second % 30 == 0);
-  for (; second < 1500; second += 5) ASSERT_LT(margin(second, second % 30 == 0), 1) << second;
-}
-
-TEST(ResponseMargin, NeedsItsTimeoutAndTenResponsesIncludingTheLatest) {
-  Story story(raft(milliseconds(1000)));
-  for (int round = 0; round < 14; ++round) {
-    auto look = led_by(round * 1000);
-    if (round != 12) look.facts().round_trips = {response("a", "http", round * 1000, 1)};
-    story.round({look});
-    EXPECT_EQ(story.value("election_timeout_margin_ratio{member=a,method=http}").has_value(),
-              round >= 9 && round != 12)
-        << round;
-    EXPECT_EQ(story.value("heartbeat_margin_ratio{member=a,method=http}"), std::nullopt);
-  }
+  EXPECT_EQ(story.value("election_timeout_margin_ratio{member=a,method=http}"), std::nullopt);
+  EXPECT_EQ(story.value("heartbeat_margin_ratio{member=a,method=http}"), std::nullopt);
 }
 
 }  // namespace
