@@ -3,6 +3,7 @@
 #include <optional>
 #include <string>
 
+#include "daemon/core/base/secret.hpp"
 #include "daemon/core/base/time.hpp"
 #include "daemon/core/model/request_times.hpp"
 
@@ -34,8 +35,9 @@ struct Grant {
   bool handing_over = false;  ///< the holder was instructed to let the lock expire
   /// Whether this or an earlier run of the daemon has seen a live holder; unset in older recordings.
   std::optional<bool> seen_held = std::nullopt;
-  /// Hash of the key's value, if the value may name the holder but must not be shown; otherwise empty.
-  std::string value_hash = {};
+  /// The start of the key's value. It may name the holder, but may also release the lock, so it is neither
+  /// shown nor recorded.
+  Secret value = {};
 };
 
 /// The role that a member of an application reports, and the last known state of its lock.
@@ -49,6 +51,7 @@ struct LockClaim {
   RequestTimes lock_asked = {};  ///< when the lock was read
   std::string holder = {};       ///< empty: the lock is free
   std::optional<Nanoseconds> ttl = std::nullopt;
+  std::string instance = {};  ///< the name under which the member acquires the lock; not recorded
 };
 
 }  // namespace qw

@@ -496,7 +496,6 @@ void fields(auto& io, Is<Grant> auto& x) {
   io("released", x.released);
   io("handing_over", x.handing_over);
   io("seen_held", x.seen_held);
-  io.text("value_hash", x.value_hash, Text::cluster);
 }
 
 void fields(auto& io, Is<LockClaim> auto& x) {

@@ -108,7 +108,8 @@ Task<Result<void>> LockStore::take_and_release(std::string /*name*/, SteadyTime 
 
 Locks::Locks(const ProbeContext& context, LockOptions options)
     : options_(std::move(options)),
-      history_(std::make_shared<LockHistory>(context, std::to_string(options_.database))) {}
+      history_(std::make_shared<LockHistory>(context, std::to_string(options_.database))),
+      holders_(context.last_rounds) {}
 
 void Locks::skip(Facts& into) const {
   std::vector<UnreadLock> unread;
@@ -123,6 +124,7 @@ Task<void> Locks::query(LockStore& store, const Clock& clock, Facts& into, Stead
   const bool due = options_.canary_interval && now >= next_canary_;
   // The canary must not fail because there are many locks to read.
   co_await read_all(store, into, due ? now + (deadline - now) / 2 : deadline);
+  holders_.name_members(into);
   if (due) {
     // The margin lets a canary with the target's own interval run in every round, despite jitter.
     next_canary_ = now + *options_.canary_interval / 20 * 19;

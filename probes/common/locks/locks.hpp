@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "probes/common/locks/lock_holders.hpp"
 #include "probes/probe.hpp"
 
 /// Lock monitoring, for all systems that store locks.
@@ -14,9 +15,6 @@ extern const MetricFamily kLockCanaryAttempts, kLockCanaryFailures, kLockCanaryS
     kLockUnreadable;
 
 class LockHistory;
-
-/// In bytes. A holder is often the value of a key, which has no limit of its own.
-inline constexpr std::size_t kLongestHolder = 200;
 
 struct LockOptions {
   std::vector<std::string> names;
@@ -56,6 +54,7 @@ class Locks {
 
   LockOptions options_;
   std::shared_ptr<LockHistory> history_;
+  LockHolders holders_;
   std::size_t first_ = 0;  ///< where the last poll ran out of time, so that every lock gets its turn
   SteadyTime next_canary_;
   std::uint64_t attempts_ = 0, failures_ = 0;

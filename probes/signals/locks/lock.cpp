@@ -12,7 +12,10 @@ using enum MetricType;
 constexpr MetricFamily kLockHeld{metric::kLockHeld, gauge,
                                  "1 if the lock is held. Absent if the lock cannot be read.", "scope"};
 constexpr MetricFamily kLockHolder{
-    metric::kLockHolder, gauge, "The lock's current holder, in the holder label. Always 1.", "holder scope"};
+    metric::kLockHolder, gauge,
+    "The lock's current holder, in the holder label. Always 1. For etcd and Redis, it is a short hash of the "
+    "key's value, unless that value is a member's name.",
+    "holder scope"};
 constexpr MetricFamily kLockInUse{
     metric::kLockInUse, gauge,
     "1 if the lock is expected to have a holder; 0 if it has never been seen held, or is a Lease that had "

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include "daemon/core/base/ascii.hpp"
-#include "daemon/core/base/text.hpp"
 #include "daemon/core/model/warnings.hpp"
 
 namespace qw::probes {
@@ -44,17 +43,18 @@ ApplicationLock::ApplicationLock(LockReference lock, const Access& access, const
 }
 
 std::set<std::string> ApplicationLock::members_named(const Grant& grant) const {
+  const auto is_named = [&grant](std::string_view name) {
+    return names_holder(grant.holder, name) || names_holder(grant.value.reveal(), name);
+  };
   std::set<std::string> out;
   for (const auto& [member, name] : names_) {
-    if (names_holder(grant.holder, name) || grant.value_hash == std::to_string(stable_hash(name)))
-      out.insert(member);
+    if (is_named(name)) out.insert(member);
   }
   // Instances on one host differ only in their ports.
   std::set<std::string> with_port;
   for (const auto& member : out) {
     const auto port = member.substr(std::min(member.rfind(':'), member.size()));
-    if (names_holder(grant.holder, member) || names_holder(grant.holder, names_.at(member) + port))
-      with_port.insert(member);
+    if (is_named(member) || is_named(names_.at(member) + port)) with_port.insert(member);
   }
   return with_port.empty() ? out : with_port;
 }
@@ -95,6 +95,7 @@ void ApplicationLock::add_claims(const Round* keeper, Facts& facts) {
                          .scope = lock_.scope,
                          .asked = claim.asked,
                          .leads = claim.claim == Claim::leader};
+    if (const auto name = names_.find(claim.member); name != names_.end()) lock_claim.instance = name->second;
     if (grant) {
       // A key that has never been seen held may simply be the wrong key.
       const bool free = grant->holder.empty() && grant->seen_held != false;

@@ -83,10 +83,7 @@ Task<Result<Grant>> ConsulLocks::read(std::string name, SteadyTime deadline) {
   }
   if (!holder.id.empty()) name_holder(holder, grant);
   // Patroni writes the holder's name as the value. Other clients may write anything, so it is never shown.
-  if (!holder.id.empty() && key.value.size() <= 2 * kLongestHolder) {
-    if (const auto value = net::from_base64(key.value); value && !value->empty())
-      grant.value_hash = std::to_string(stable_hash(*value));
-  }
+  if (!holder.id.empty()) grant.value = lock_value(net::from_base64(key.value).value_or(""));
   if (before.session) {
     // If the previous session still exists, it has released the key.
     const auto session = co_await read_session(before.id, deadline);

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "daemon/core/base/shown_name.hpp"
 #include "daemon/core/net/base64.hpp"
 #include "probes/systems/etcd/wire/etcd_keys.hpp"
 
@@ -30,8 +29,10 @@ Task<Result<Grant>> EtcdLocks::read_range(std::string range, SteadyTime deadline
   Grant grant{.scope = {}, .member = keeper_, .asked = {reply->sent, reply->received}};
   if (!*key) co_return grant;
   const auto& [value, revision, lease] = **key;
-  grant.holder = shown_name(net::from_base64(value).value_or(""), kLongestHolder);
-  if (grant.holder.empty()) grant.holder = fmt::format("lease {:x}", lease);
+  const auto text = net::from_base64(value).value_or("");
+  grant.value = lock_value(text);
+  // The lease's ID is enough to revoke the lease.
+  grant.holder = text.empty() ? "lease " + short_hash(fmt::format("{:x}", lease)) : short_hash(text);
   grant.tenure = std::to_string(revision);
   grant.token = revision;
   if (lease == 0) co_return grant;

@@ -3,8 +3,6 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "daemon/core/base/shown_name.hpp"
-#include "daemon/core/base/text.hpp"
 #include "probes/systems/redis/redis_database.hpp"
 #include "probes/systems/redis/wire/redis_reply.hpp"
 #include "probes/wire/foreign_time.hpp"
@@ -26,7 +24,7 @@ Task<Result<RedisExchange>> query_master(RedisLocks::Master master, std::uint64_
       co_return fail(ErrorKind::rejected,
                      fmt::format("the user lacks {} on this key", fmt::join(pipeline.rights(), " ")), code);
     if (answer.value.is(wire::RespValue::Kind::error))
-      co_return fail(ErrorKind::protocol, sanitize(answer.value.text), code);
+      co_return fail(ErrorKind::protocol, wire::describe_redis_error(answer.value), code);
   }
   co_return exchange;
 }
@@ -49,7 +47,8 @@ Task<Result<Grant>> RedisLocks::read(std::string name, SteadyTime deadline) {
   grant.asked = replies->asked(1);
   const auto& holder = replies->value(0).items.empty() ? replies->value(0) : replies->value(0).items.back();
   if (!holder.is_text()) co_return grant;
-  grant.holder = grant.tenure = holder.text.empty() ? "unnamed" : shown_name(holder.text, kLongestHolder);
+  grant.holder = grant.tenure = holder.text.empty() ? "unnamed" : short_hash(holder.text);
+  grant.value = lock_value(holder.text);
   if (const auto left = replies->value(1).integer; left >= 0)
     grant.left = wire::bounded_time<std::chrono::milliseconds>(static_cast<std::uint64_t>(left));
   co_return grant;

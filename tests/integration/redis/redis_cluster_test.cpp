@@ -132,8 +132,8 @@ TEST_F(ClusterOfSix, ReadsEachLockAtTheMasterOfItsSlot) {
   WatchedTarget cluster(kRedis, "members: " + replica_.endpoint() + ", locks: [a, b, c], lock_canary: {}",
                         kPace);
   auto round = cluster.round();
-  EXPECT_EQ(value(round, "quorumwatch_lock_holder", "holder", "job-1"), 1);
-  EXPECT_EQ(value(round, "quorumwatch_lock_holder", "holder", "job-2:17"), 1);
+  EXPECT_EQ(value(round, "quorumwatch_lock_holder", "holder", "sha256:026ab639"), 1);
+  EXPECT_EQ(value(round, "quorumwatch_lock_holder", "holder", "sha256:2a34c54c"), 1);
   EXPECT_EQ(value(round, "quorumwatch_lock_held", "scope", "c"), 0);
   EXPECT_EQ(value(round, "quorumwatch_lock_canary_up"), 1);
   cli(master_, "-c set a job-2 px 600000");
@@ -167,7 +167,7 @@ TEST(RedisLock, IsReadFromItsDatabaseBesideStreamsInDatabaseZero) {
   WatchedTarget target(
       kRedis, "members: " + node.endpoint() + ", locks: beat, locks_database: 1, streams: jobs", kPace);
   const auto round = target.round();
-  EXPECT_EQ(value(round, "quorumwatch_lock_holder", "holder", "job-1"), 1);
+  EXPECT_EQ(value(round, "quorumwatch_lock_holder", "holder", "sha256:026ab639"), 1);
   EXPECT_THAT(round.facts->warnings, IsEmpty());
   cli(node, "acl setuser default -select");
   EXPECT_EQ(value(target.round(), "quorumwatch_lock_unreadable", "reason", "permission"), 1);

@@ -5,6 +5,7 @@
 #include <limits>
 
 #include "daemon/core/base/text.hpp"
+#include "probes/wire/known_phrases.hpp"
 
 namespace qw::wire {
 namespace {
@@ -261,6 +262,26 @@ void read_redis_info(std::string_view text, RedisInfo& into) {
 
 bool is_unknown_command(const RespValue& reply) {
   return reply.is(Kind::error) && reply.text.starts_with("ERR unknown command");
+}
+
+std::string describe_redis_error(const RespValue& reply) {
+  // These errors describe the server or the account, in a fixed text.
+  constexpr std::string_view kAboutServer[] = {"ASK",     "BUSY",     "CLUSTERDOWN", "LOADING",  "MASTERDOWN",
+                                               "MISCONF", "MOVED",    "NOAUTH",      "NOPERM",   "NOREPLICAS",
+                                               "OOM",     "READONLY", "TRYAGAIN",    "UNBLOCKED"};
+  constexpr std::string_view kPhrases[] = {"unknown command",
+                                           "unknown subcommand",
+                                           "no such key",
+                                           "No such key",
+                                           "Operation against a key holding the wrong kind of value",
+                                           "max number of clients reached",
+                                           "max requests limit exceeded",
+                                           "syntax error",
+                                           "wrong number of arguments"};
+  const auto code = error_code(reply);
+  if (std::ranges::count(kAboutServer, code) > 0) return sanitize(reply.text, 300);
+  const bool is_code = std::ranges::all_of(code, [](char letter) { return letter >= 'A' && letter <= 'Z'; });
+  return with_known_phrase(is_code ? sanitize(code, 24) : "error", reply.text, kPhrases);
 }
 
 Result<SentinelMaster> read_sentinel_master(const RespValue& reply) {

@@ -17,6 +17,8 @@ namespace qw::wire {
 std::string_view error_code(const RespValue& reply);
 /// Whether the command does not exist, for example because of rename-command.
 bool is_unknown_command(const RespValue& reply);
+/// The text of an error reply to a command with keys. It never repeats the command's arguments or a value.
+std::string describe_redis_error(const RespValue& reply);
 
 enum class RedisRole : std::uint8_t {
   master,

@@ -69,7 +69,7 @@ TEST(Application, RecognisesTheHolderByTheValueOfItsKey) {
                           .member = "keeper",
                           .asked = {jobs.now(), jobs.now()},
                           .holder = "orders-job-1@consul0",
-                          .value_hash = std::to_string(stable_hash("job-1"))});
+                          .value = Secret("job-1")});
   jobs.set_other(std::move(facts));
   jobs.run_round();
   EXPECT_EQ(jobs.value("quorumwatch_leader_lock_holder", "holder", jobs.name(0)), 1);

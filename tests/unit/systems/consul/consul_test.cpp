@@ -247,7 +247,7 @@ TEST(Consul, HashesTheValueOfALock) {
       http(R"([{"Session":"0f","Value":"cGcw","LockIndex":4,"CreateIndex":9}])");
   const TextCluster single(kConsul, {words}, "locks: leader");
   ASSERT_EQ(single.round().facts->grants.size(), 1U);
-  EXPECT_EQ(single.round().facts->grants[0].value_hash, std::to_string(stable_hash("pg0")));
+  EXPECT_EQ(single.round().facts->grants[0].value.reveal(), "pg0");
 }
 
 TEST(Consul, ASemaphoreIsHeldWhileTheSessionOfAHolderLives) {
@@ -298,9 +298,8 @@ TEST(ConsulGossip, ComparesNodesAndNotTheirNumbers) {
     gossip.add_facts("b", facts);
     seen.round(facts);
     seen.round(facts);  // between two polls of the gossip pool
-    EXPECT_EQ(seen("members_unseen"), seen("gossip_disputed_members"));
     EXPECT_FALSE(seen("members_down"));
-    return seen("gossip_disputed_members", "member", "b");
+    return seen("members_unseen", "member", "b");
   };
   EXPECT_EQ(lost_by_b({{1, alive}, {2, failed}}, {{1, failed}, {2, alive}}), 0) << "news is under way";
   EXPECT_EQ(lost_by_b({{1, alive}, {2, failed}}, {{1, failed}, {2, alive}}), 1);
@@ -364,7 +363,7 @@ TEST(Consul, WanGossipShowsDisputedServersAndLostDatacenters) {
   };
   Datacenter two({server(1, 0), server(2, 1)});
   two.run_round();
-  EXPECT_EQ(two.value("quorumwatch_gossip_disputed_members", "member", two.name(1)), 1);
+  EXPECT_EQ(two.value("quorumwatch_members_unseen", "member", two.name(1)), 1);
   EXPECT_TRUE(two.value("quorumwatch_fault_info", "reason", "x.dc2"));
   EXPECT_EQ(two.value("quorumwatch_members_down"), 0) << "dc2 still has a server";
 
@@ -372,7 +371,7 @@ TEST(Consul, WanGossipShowsDisputedServersAndLostDatacenters) {
   two.member(1) = server(2, 2);
   two.run_round();
   EXPECT_EQ(two.value("quorumwatch_members_down", "member", two.name(0)), 2);
-  EXPECT_EQ(two.value("quorumwatch_gossip_disputed_members"), 0);
+  EXPECT_EQ(two.value("quorumwatch_members_unseen"), 0);
 }
 
 TEST(Consul, OnlyCurrentVotersSurviveAStop) {

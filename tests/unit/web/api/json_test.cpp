@@ -173,7 +173,7 @@ TEST(RoundJson, HasEveryKindOfFact) {
   round.facts->service[0].outcome = ServiceOutcome::refused;
   round.facts->processes[0].uptime = std::chrono::milliseconds(1500);
   round.facts->histories[0].position = 7;
-  round.facts->grants[0].value_hash = "guessable";
+  round.facts->grants[0].value = Secret("guessable");
 
   const auto text = round_json(round);
   const auto facts = json::parse(text).at("facts").as_object();
