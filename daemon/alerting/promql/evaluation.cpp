@@ -1,5 +1,7 @@
 #include "daemon/alerting/promql/evaluation.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <cmath>
 #include <utility>
@@ -26,7 +28,11 @@ Table broadcast(Table table, std::size_t steps) {
 }  // namespace
 
 Evaluation::Evaluation(const Source& source, Times times, const Options& options)
-    : source_(source), options_(options), times_(times), clockwork_(times, options) {
+    : source_(source),
+      options_(options),
+      times_(times),
+      clockwork_(times, options),
+      budget_(options.max_bytes) {
   samples_.most = options.max_samples;
 }
 
@@ -37,7 +43,16 @@ Grid Evaluation::query_grid() const {
           .count = static_cast<std::size_t>((times_.end - times_.start) / times_.step) + 1};
 }
 
+// Every node may keep a Column while it evaluates its other operands, so each level of nesting counts as one.
 Result<Table> Evaluation::vector(const Expr& expr, const Grid& grid) {
+  const auto column_bytes = grid.count * sizeof(double);
+  budget_.take(column_bytes);
+  auto table = vector_or_broadcast(expr, grid);
+  budget_.release(column_bytes);
+  return table;
+}
+
+Result<Table> Evaluation::vector_or_broadcast(const Expr& expr, const Grid& grid) {
   auto timely = in_time();
   if (!timely) return std::unexpected(timely.error());
   if (grid.count == 1 || !is_invariant(expr)) return vector_node(expr, grid);
@@ -84,6 +99,14 @@ Result<Table> Evaluation::vector_node(const Expr& expr, const Grid& grid) {
 
 Result<Column> Evaluation::scalar(const Expr& expr, const Grid& grid) {
   if (grid.count > options_.max_samples) return std::unexpected(hold(grid.count).error());
+  const auto column_bytes = grid.count * sizeof(double);
+  if (!budget_.take(column_bytes)) return std::unexpected(check_memory().error());
+  auto column = scalar_node(expr, grid);
+  budget_.release(column_bytes);
+  return column;
+}
+
+Result<Column> Evaluation::scalar_node(const Expr& expr, const Grid& grid) {
   if (const auto* const number = std::get_if<Number>(&expr.node)) return Column(grid.count, number->value);
   if (const auto* const paren = std::get_if<Paren>(&expr.node)) return scalar(*paren->expr, grid);
   if (const auto* const call = std::get_if<Call>(&expr.node)) return call_scalar(*this, *call, grid);
@@ -126,7 +149,8 @@ Result<Vector> Evaluation::instant_vector(const Expr& expr) {
   Vector out;
   for (std::size_t i = 0; i < table->rows.size(); ++i) {
     if (is_absent(table->cells[i])) continue;
-    out.push_back({.labels = labels_of(table->rows[i]), .at = times_.start, .value = table->cells[i]});
+    out.push_back(
+        {.labels = rows_.result_labels(table->rows[i]), .at = times_.start, .value = table->cells[i]});
   }
   return out;
 }
@@ -152,7 +176,7 @@ Result<Matrix> Evaluation::range_matrix(const Expr& expr) {
       if (!is_absent(cells[i])) series.points.push_back({.at = grid.at(i), .value = cells[i]});
     }
     if (series.points.empty()) continue;
-    series.labels = labels_of(table->rows[row]);
+    series.labels = rows_.result_labels(table->rows[row]);
     out.push_back(std::move(series));
   }
   return out;
@@ -165,9 +189,9 @@ Result<Matrix> Evaluation::matrix(const Expr& expr) {
   for (std::size_t i = 0; i < input->rows.size(); ++i) {
     const auto points = input->points[i];
     if (points.empty()) continue;
-    out.push_back(
-        {.labels = labels_of(input->rows[i].drop_name ? rows_.without_name(input->rows[i]) : input->rows[i]),
-         .points = {points.begin(), points.end()}});
+    out.push_back({.labels = rows_.result_labels(input->rows[i].drop_name ? rows_.without_name(input->rows[i])
+                                                                          : input->rows[i]),
+                   .points = {points.begin(), points.end()}});
   }
   return out;
 }
@@ -179,21 +203,28 @@ Table Evaluation::table(const Grid& grid) const {
 }
 
 Result<HeldSamples> Evaluation::hold(std::size_t samples) {
-  if (samples > samples_.most - std::min(samples_.now, samples_.most)) {
-    return fail(ErrorKind::too_large,
-                "query processing would load too many samples into memory in query execution");
-  }
+  if (samples > samples_.most - std::min(samples_.now, samples_.most)) return too_many_samples(samples_.most);
   return HeldSamples(samples_, samples);
 }
 
 Result<void> Evaluation::hold(Table& table) {
+  table.held = {};
   auto held = hold(table.cells.size());
   if (!held) return std::unexpected(held.error());
   table.held = std::move(*held);
   return {};
 }
 
+Result<void> Evaluation::check_memory() const {
+  if (!budget_.is_exceeded()) return {};
+  return fail(ErrorKind::too_large,
+              fmt::format("the query exceeds the limit of {} MiB for labels and intermediate results; select "
+                          "fewer series, or simplify the expression",
+                          options_.max_bytes >> 20U));
+}
+
 Result<void> Evaluation::in_time(std::size_t samples) {
+  if (budget_.is_exceeded()) return check_memory();
   if (samples < until_asked_) {
     until_asked_ -= samples;
     return {};

@@ -1,6 +1,5 @@
 #pragma once
 #include <cstdint>
-#include <deque>
 #include <memory>
 #include <optional>
 #include <span>
@@ -25,6 +24,7 @@ using Column = std::vector<double>;
 struct Ranges {
   std::vector<Row> rows;
   std::vector<std::span<const Point>> points;  ///< for each row, without stale markers
+  std::vector<std::vector<Point>> own_points;  ///< those of `points` that are not as they were selected
   Millis range = 0;
   Millis offset = 0;
   std::optional<Millis> at;  ///< of `@`; the offset is taken from it
@@ -98,8 +98,10 @@ class Evaluation {
   Result<HeldSamples> hold(std::size_t samples);
   Result<void> hold(Table& table);
   /// Asked in every loop over series, with the samples that it is about to look at: fails when the time is
-  /// over.
+  /// over, or the memory is used up.
   Result<void> in_time(std::size_t samples = 1);
+  /// Fails if the evaluation has exceeded Options::max_bytes. Its result or other error is then meaningless.
+  Result<void> check_memory() const;
 
   Row drop_name(Row row);
   void drop_names(Table& table);
@@ -107,11 +109,13 @@ class Evaluation {
   Result<void> settle(Table& table) const;
 
  private:
+  Result<Table> vector_or_broadcast(const Expr& expr, const Grid& grid);
+  Result<Column> scalar_node(const Expr& expr, const Grid& grid);
   Result<Table> vector_node(const Expr& expr, const Grid& grid);
   Result<Table> select(const VectorSelector& selector, const Grid& grid, bool timestamps);
   Result<Ranges> select_ranges(const MatrixSelector& selector, const Grid& grid);
   Result<Ranges> subquery_ranges(const Subquery& subquery, const Grid& grid);
-  void add_without_stale(Ranges& ranges, std::span<const Point> points);
+  static void add_without_stale(Ranges& ranges, std::span<const Point> points);
   Result<Table> finish(Result<Table> table);
   void note(Annotation::Kind kind, const std::string& text, Span span);
   bool is_invariant(const Expr& expr);
@@ -120,10 +124,10 @@ class Evaluation {
   Options options_;
   Times times_;
   Clockwork clockwork_;
-  RowSpace rows_;
+  ByteBudget budget_;
+  RowSpace rows_{budget_};
   SampleCount samples_;
   std::vector<Source::Selection> selections_;  ///< rows and ranges point into them
-  std::deque<std::vector<Point>> points_;      ///< those that are not as they were selected
   std::vector<Annotation> annotations_;
   std::unordered_map<const Expr*, bool> invariant_;
   std::size_t until_asked_ = 0;  ///< samples until options_.expired is asked again

@@ -1,5 +1,7 @@
 #include "daemon/alerting/promql/evaluator.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
 
@@ -14,6 +16,7 @@ Answer with_annotations(Value value, Evaluation& evaluation) {
 
 template <class T>
 Result<Answer> answer(Result<T> value, Evaluation& evaluation) {
+  if (const auto fits = evaluation.check_memory(); !fits) return std::unexpected(fits.error());
   if (!value) return std::unexpected(value.error());
   return with_annotations(std::move(*value), evaluation);
 }
@@ -25,6 +28,14 @@ Result<Matrix> sorted(Result<Matrix> matrix) {
 }
 
 }  // namespace
+
+std::unexpected<Error> too_many_samples(std::size_t most) {
+  return fail(
+      ErrorKind::too_large,
+      fmt::format("query processing would load too many samples into memory in query execution: more than "
+                  "{}; select fewer series, a shorter range or a larger step",
+                  most));
+}
 
 Result<Answer> evaluate(const Expr& expr, const Source& source, Millis at, const Options& options) {
   Evaluation evaluation(source, {.start = at, .end = at, .step = 0}, options);

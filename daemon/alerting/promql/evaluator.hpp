@@ -26,6 +26,9 @@ struct Options {
   bool delayed_name_removal = false;
   /// More samples than this at one time are refused, as in Prometheus.
   std::size_t max_samples = 50'000'000;
+  /// The memory for the labels that an evaluation builds, including those of its result, and for the scalars
+  /// of nested expressions.
+  std::size_t max_bytes = 128U << 20U;
   /// Asked now and then; true ends the evaluation with ErrorKind::timeout. Empty: never.
   std::function<bool()> expired;
 };
@@ -76,6 +79,9 @@ class Prefetched final : public Source {
 /// words where it has some; ErrorKind::rejected unless it is too_large or timeout.
 Result<Answer> evaluate(const Expr& expr, const Source& source, Millis at, const Options& options);
 Result<Answer> evaluate_range(const Expr& expr, const Source& source, Times times, const Options& options);
+
+/// The error for a query that exceeds a limit of `most` samples, in Prometheus' words.
+std::unexpected<Error> too_many_samples(std::size_t most);
 
 /// How far back of the evaluation the expression looks, lookback included: what the store must keep for it. A
 /// fixed `@` time has no such bound and does not count.

@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -12,21 +13,26 @@ Result<Table> count_values(Evaluation& evaluation, const Aggregate& node, Table 
   auto grouping = node.grouping;
   grouping.push_back(node.without ? "__name__" : label);
   LabelNames names(std::move(grouping));
+  LabelNames value_name({label});
+  const bool keeps_value = !node.without || !std::ranges::binary_search(names.names(), label);
   auto& rows = evaluation.rows();
   Table out;
   out.steps = input.steps;
   HashIndex groups(16);
   for (std::size_t row = 0; row < input.rows.size(); ++row) {
-    auto timely = evaluation.in_time();
+    auto timely = evaluation.in_time(input.steps);
     if (!timely) return std::unexpected(timely.error());
     const auto cells = input.cells_of(row);
+    const Row& labels = input.rows[row];
+    const Row shared = node.without ? rows.drop(labels, names) : rows.keep(labels, names);
+    const auto shared_hash = RowSpace::hash_of_rest(shared, value_name);
     for (std::size_t i = 0; i < cells.size(); ++i) {
       if (is_absent(cells[i])) continue;
-      const Row valued = rows.set(input.rows[row], label, print_shortest_decimal(cells[i]));
-      const Row group = node.without ? rows.drop(valued, names) : rows.keep(valued, names);
-      const auto number = groups.add(group.hash);
+      // Labels are built once for each group, not for each sample.
+      const auto value = keeps_value ? print_shortest_decimal(cells[i]) : "";
+      const auto number = groups.add(shared_hash + (keeps_value ? hash_pair(label, value) : 0));
       if (number == out.rows.size()) {
-        out.add(group, kAbsent);
+        out.add(keeps_value ? rows.set(shared, label, value) : shared, kAbsent);
         out.rows.back().drop_name = false;
         auto held = evaluation.hold(out);
         if (!held) return std::unexpected(held.error());

@@ -67,6 +67,8 @@ class Matching {
       for (auto other = first_[signature]; other != kNone; other = next_[other]) {
         join(row, other, signature);
       }
+      // A row can match another row at every instant, so the result can be far larger than both operands.
+      if (auto held = evaluation_.hold(out_); !held) return std::unexpected(held.error());
     }
     if (failure_) return std::unexpected(std::move(failure_->error));
     return finished();
@@ -125,12 +127,13 @@ class Matching {
     for (const auto first : first_) {
       for (auto a = first; a != kNone; a = next_[a]) {
         for (auto b = next_[a]; b != kNone; b = next_[b]) check_pair(a, b);
+        if (failure_ && failure_->step == 0) return;
       }
     }
   }
 
   void check_pair(std::size_t a, std::size_t b) {
-    for (std::size_t step = 0; step < out_.steps; ++step) {
+    for (std::size_t step = 0; step < (failure_ ? failure_->step : out_.steps); ++step) {
       if (is_absent(one_.cells_of(a)[step]) || is_absent(one_.cells_of(b)[step]) || !has_many_at(step))
         continue;
       fail_at(step, duplicate(one_.rows[a], one_.rows[b]));

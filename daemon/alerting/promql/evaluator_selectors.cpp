@@ -95,7 +95,7 @@ Result<Ranges> Evaluation::ranges(const Expr& expr, const Grid& grid) {
 void Evaluation::add_without_stale(Ranges& ranges, std::span<const Point> points) {
   const auto is_stale = [](const Point& point) { return is_absent(point.value); };
   if (std::ranges::any_of(points, is_stale)) {
-    auto& kept = points_.emplace_back();
+    auto& kept = ranges.own_points.emplace_back();
     std::ranges::remove_copy_if(points, std::back_inserter(kept), is_stale);
     points = kept;
   }
@@ -141,7 +141,7 @@ Result<Ranges> Evaluation::subquery_ranges(const Subquery& node, const Grid& gri
   out.held = std::move(*held);
   out.distinct = inner->distinct;
   for (std::size_t row = 0; row < inner->rows.size(); ++row) {
-    auto& points = points_.emplace_back();
+    auto& points = out.own_points.emplace_back();
     const auto cells = std::as_const(*inner).cells_of(row);
     for (std::size_t i = 0; i < cells.size(); ++i) {
       if (!is_absent(cells[i])) points.push_back({.at = inner_grid->at(i), .value = cells[i]});

@@ -12,6 +12,7 @@
 #include <optional>
 
 #include "daemon/core/base/ascii.hpp"
+#include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/utf8.hpp"
 
 namespace qw::promql {
@@ -80,30 +81,6 @@ void append_escaped(std::string& out, const CodePoint& character, char quote, bo
 }
 
 }  // namespace
-
-bool is_printable(char32_t c) {
-  struct Range {
-    char32_t first, last;
-  };
-  static constexpr std::array<Range, 14> kHidden{{{0x00, 0x1F},
-                                                  {0x7F, 0xA0},
-                                                  {0xAD, 0xAD},
-                                                  {0x061C, 0x061C},
-                                                  {0x1680, 0x1680},
-                                                  {0x180E, 0x180E},
-                                                  {0x2000, 0x200F},
-                                                  {0x2028, 0x202F},
-                                                  {0x205F, 0x206F},
-                                                  {0x3000, 0x3000},
-                                                  {0xD800, 0xF8FF},
-                                                  {0xFEFF, 0xFEFF},
-                                                  {0xFFF0, 0xFFFB},
-                                                  {0xE0000, 0x10FFFF}}};
-  for (const auto& range : kHidden) {
-    if (c >= range.first && c <= range.last) return false;
-  }
-  return true;
-}
 
 Result<double> parse_number(std::string_view text) {
   if (boost::iequals(text, "inf")) return std::numeric_limits<double>::infinity();

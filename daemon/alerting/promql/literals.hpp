@@ -18,8 +18,6 @@ std::string print_shortest_decimal(double value);
 
 /// In double quotes, with escapes: Go's %q, or its %+q, which escapes all beyond ASCII.
 std::string quote(std::string_view text, bool ascii_only = false);
-/// What Go's %q leaves as it is (unicode.IsPrint), but for characters that no version of Unicode has.
-bool is_printable(char32_t c);
 /// One character in single quotes, as in "unexpected character: '$'".
 std::string quote_character(std::string_view text);
 /// "U+0024 '$'".

@@ -19,6 +19,13 @@ std::size_t lower_bound(const SeriesLabels& labels, std::string_view name) {
   return static_cast<std::size_t>(found - labels.labels.begin());
 }
 
+std::size_t bytes_of(const Labels& labels) {
+  constexpr std::size_t kBytesOfSet = 64;
+  std::size_t bytes = kBytesOfSet;
+  for (const auto& [name, value] : labels) bytes += sizeof(Labels::Pair) + name.size() + value.size();
+  return bytes;
+}
+
 }  // namespace
 
 LabelNames::LabelNames(std::vector<std::string> names) : names_(std::move(names)) {
@@ -66,7 +73,16 @@ Labels labels_of(const Row& row) {
 }
 
 Row RowSpace::make(Labels labels) {
-  return of(made_.emplace_back(std::move(labels)));
+  const auto bytes = sizeof(SeriesLabels) + labels.size() * sizeof(SeriesLabels::Hashes) + bytes_of(labels);
+  return budget_->take(bytes) ? of(made_.emplace_back(std::move(labels))) : empty();
+}
+
+Labels RowSpace::result_labels(const Row& row) {
+  if (budget_->is_exceeded()) return {};
+  auto labels = labels_of(row);
+  // Otherwise the labels are shared, not copied.
+  if (row.hidden != 0) budget_->take(bytes_of(labels));
+  return labels;
 }
 
 Row RowSpace::hide(Row row, std::size_t place) {

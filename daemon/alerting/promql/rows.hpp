@@ -37,9 +37,29 @@ class LabelNames {
   std::vector<std::size_t> last_;  ///< for each name, where it was
 };
 
-/// Makes rows out of rows, and owns the label sets that are not those of a series.
+/// Counts the memory of an evaluation. Once the limit has been exceeded, it stays exceeded.
+class ByteBudget {
+ public:
+  explicit ByteBudget(std::size_t bytes) : left_(bytes) {}
+  bool take(std::size_t bytes) {
+    is_exceeded_ = is_exceeded_ || bytes > left_;
+    if (!is_exceeded_) left_ -= bytes;
+    return !is_exceeded_;
+  }
+  void release(std::size_t bytes) { left_ += bytes; }
+  bool is_exceeded() const { return is_exceeded_; }
+
+ private:
+  std::size_t left_;
+  bool is_exceeded_ = false;
+};
+
+/// Makes rows out of rows, and owns the label sets that are not those of a series. Beyond the budget, new
+/// rows have no labels, and the evaluation fails.
 class RowSpace {
  public:
+  explicit RowSpace(ByteBudget& budget) : budget_(&budget) {}
+
   static Row of(const SeriesLabels& labels) { return {.base = &labels, .hash = labels.hash}; }
   Row empty() const { return of(nothing_); }
   Row make(Labels labels);
@@ -49,12 +69,16 @@ class RowSpace {
   /// With an empty value the label goes.
   Row set(const Row& row, std::string_view name, std::string_view value);
 
+  /// labels_of() for a result, which counts against the budget.
+  Labels result_labels(const Row& row);
+
   /// The hash of keep() and of drop(), which costs less than the row.
   static std::uint64_t hash_of_kept(const Row& row, LabelNames& names);
   static std::uint64_t hash_of_rest(const Row& row, LabelNames& names);
 
  private:
   Row hide(Row row, std::size_t place);
+  ByteBudget* budget_;
   SeriesLabels nothing_{Labels()};
   std::deque<SeriesLabels> made_;
 };

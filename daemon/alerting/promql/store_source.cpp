@@ -87,6 +87,7 @@ struct StoreIndex::Impl {
   std::optional<std::vector<store::Matcher>> for_store(std::span<const store::Matcher> matchers) const;
   void sweep();
   void forget_unused();
+  void limit_matches(const Selector& newest);
 
   const store::Store& store;
   Labels added;
@@ -142,7 +143,18 @@ StoreIndex::Impl::Selector& StoreIndex::Impl::select(std::span<const store::Matc
       selector.found.push_back({.track = track, .labels = nullptr});
   }
   if (swept != store.tracks_version()) sweep();
+  limit_matches(selector);
   return selector;
+}
+
+/// Queries can bring any number of selectors that each match the whole store.
+void StoreIndex::Impl::limit_matches(const Selector& newest) {
+  constexpr std::size_t kSmallSelector = 100, kLeastMatches = 500'000, kMatchesOfSeries = 8;
+  if (newest.found.size() <= kSmallSelector) return;
+  std::size_t matches = 0;
+  for (const auto& [key, selector] : selectors) matches += selector.found.size();
+  if (matches > std::max(kLeastMatches, kMatchesOfSeries * store.series()))
+    std::erase_if(selectors, [&newest](const auto& entry) { return &entry.second != &newest; });
 }
 
 void StoreIndex::Impl::forget_unused() {
@@ -244,8 +256,15 @@ std::optional<store::Spread> StoreSource::spread(const VectorSelector& selector,
   return made;
 }
 
-StoreFetch::StoreFetch(StoreIndex& index, Nanoseconds offset, Ask ask, For user)
-    : index_(index), offset_(offset), ask_(std::move(ask)), user_(user) {}
+StoreFetch::StoreFetch(StoreIndex& index, Nanoseconds offset, Ask ask, For user, QueryLabels* labels)
+    : index_(index), offset_(offset), ask_(std::move(ask)), user_(user), query_labels_(labels) {}
+
+SeriesLabelsPtr StoreFetch::query_labels(const SeriesPtr& series) {
+  SeriesLabelsPtr unshared;
+  auto& labels = query_labels_ != nullptr ? (*query_labels_)[series] : unshared;
+  if (!labels) labels = share(with_name(*series, index_.added()));
+  return labels;
+}
 
 void StoreFetch::begin() {
   // Where series come and go all the time, it must still come to an end.
@@ -289,8 +308,7 @@ bool StoreFetch::go_on(std::size_t points) {
     points_ += taken.size();
     if (!labels) last_cost_ += kPointsOfLabels;
     if (!labels && remembers) labels = index.labels_of(track->series());
-    out_->push_back({.labels = labels ? labels : share(with_name(*track->series(), index.added)),
-                     .points = std::move(taken)});
+    out_->push_back({.labels = labels ? labels : query_labels(track->series()), .points = std::move(taken)});
   }
   return next_ >= found.size();
 }

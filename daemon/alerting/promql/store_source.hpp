@@ -82,22 +82,28 @@ class StoreFetch {
  public:
   /// A rule sees what Store::mark() marked last. A query sees all, and leaves few labels in the index.
   enum class For : std::uint8_t { rule, query };
-  StoreFetch(StoreIndex& index, Nanoseconds offset, Ask ask, For user = For::rule);
+  /// The labels that the index does not keep, so that all selectors of a query share them.
+  using QueryLabels = std::unordered_map<SeriesPtr, SeriesLabelsPtr>;
+  StoreFetch(StoreIndex& index, Nanoseconds offset, Ask ask, For user = For::rule,
+             QueryLabels* labels = nullptr);
 
   /// Goes on for a piece of about so many points; true: it is done.
   bool go_on(std::size_t points);
   Source::Selection take() { return std::move(out_); }
   std::size_t points() const { return points_; }
+  std::size_t series() const { return out_ ? out_->size() : 0; }
   /// Of the last piece, in points.
   std::size_t last_cost() const { return last_cost_; }
 
  private:
   void begin();
+  SeriesLabelsPtr query_labels(const SeriesPtr& series);
 
   StoreIndex& index_;
   Nanoseconds offset_;
   Ask ask_;
   For user_;
+  QueryLabels* query_labels_;
   std::size_t restarts_ = 0, points_ = 0, last_cost_ = 0;
   std::optional<std::uint64_t> version_;  ///< of the store's tracks; nothing: not begun
   std::size_t next_ = 0;

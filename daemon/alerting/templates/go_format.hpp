@@ -19,7 +19,7 @@ std::string go_print(std::span<const TemplateValue> values);
 /// fmt.Sprintln.
 std::string go_println(std::span<const TemplateValue> values);
 /// fmt.Sprintf, its complaints about wrong verbs included ("%!d(string=x)"). Widths and precisions are
-/// capped.
+/// capped, and a result that is longer than kMaxTemplateText is incomplete.
 std::string go_printf(std::string_view format, std::span<const TemplateValue> values);
 /// time.Time.String in UTC: "2022-01-25 12:36:43.5 +0000 UTC".
 std::string go_time(const TemplateTime& time);

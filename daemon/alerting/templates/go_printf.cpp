@@ -244,7 +244,7 @@ class Printf {
   Printf(std::string_view format, std::span<const TemplateValue> values) : rest_(format), values_(values) {}
 
   std::string run() {
-    while (!rest_.empty()) {
+    while (!rest_.empty() && out_.size() <= kMaxTemplateText) {
       const auto percent = rest_.find('%');
       out_ += rest_.substr(0, percent);
       if (percent == std::string_view::npos) break;

@@ -21,7 +21,8 @@ using Kind = TemplateOperand::Kind;
 constexpr std::string_view kPreamble =
     "{{$labels := .Labels}}{{$externalLabels := .ExternalLabels}}{{$externalURL := .ExternalURL}}{{$value := "
     ".Value}}";
-constexpr std::size_t kMaxOutput = 1U << 20U;
+/// All values that one expansion builds or copies. A variable that is doubled in a loop grows exponentially.
+constexpr std::size_t kMaxComputedBytes = 64U << 20U;
 /// Evaluated commands; nested ranges over query results could go on for ever.
 constexpr std::size_t kMaxSteps = 200'000;
 
@@ -31,6 +32,10 @@ struct Failure {
 
 /// `break` and `continue` on their way to their range.
 enum class Jump : std::uint8_t { none, break_, continue_ };
+
+bool prints_arguments(std::string_view function) {
+  return function.starts_with("print") || function == "html" || function == "js" || function == "urlquery";
+}
 
 class Expansion {
  public:
@@ -73,12 +78,26 @@ class Expansion {
     refuse(at.begin, at.begin, at.end, message);
   }
 
-  void write(std::string_view text) {
-    if (out_.size() + text.size() > kMaxOutput) {
+  void check_length(std::size_t bytes) const {
+    if (bytes > kMaxTemplateText) {
       throw Failure{fmt::format("error executing template {}: the text is larger than {} MiB", name_,
-                                kMaxOutput >> 20U)};
+                                kMaxTemplateText >> 20U)};
     }
+  }
+  void write(std::string_view text) {
+    check_length(out_.size() + text.size());
     out_ += text;
+  }
+  void count_bytes(std::size_t bytes) {
+    bytes_ += bytes;
+    if (bytes_ > kMaxComputedBytes) {
+      throw Failure{fmt::format("error executing template {}: its values exceed the limit of {} MiB", name_,
+                                kMaxComputedBytes >> 20U)};
+    }
+  }
+  /// Copies of other values share their memory.
+  void count_copy(const TemplateValue& value) {
+    if (const auto* text = value.as<std::string>()) count_bytes(text->size());
   }
   void count_step() {
     if (++steps_ > kMaxSteps) {
@@ -263,6 +282,7 @@ class Expansion {
         break;
     }
     for (const auto& field : operand.fields) value = field_of(operand, value, field);
+    count_copy(value);
     return value;
   }
 
@@ -305,6 +325,10 @@ class Expansion {
       arguments.push_back(evaluate(command.operands[i], dot));
     }
     if (last) arguments.push_back(*last);
+    // `args` keeps its arguments, and may get the same large one many times.
+    if (name == "args") {
+      for (const auto& argument : arguments) count_bytes(bytes_of(argument));
+    }
     return call_function(command, name, arguments);
   }
 
@@ -325,13 +349,23 @@ class Expansion {
 
   TemplateValue call_function(const TemplateCommand& command, const std::string& name,
                               std::span<const TemplateValue> arguments) {
+    if (prints_arguments(name)) {
+      // Each argument may be the same large value, and the text is built before its length is known.
+      constexpr std::size_t kBytesPerPrinted = 4;
+      std::size_t bytes = 0;
+      for (const auto& argument : arguments) check_length((bytes += bytes_of(argument)) / kBytesPerPrinted);
+    }
     const TemplateCall how{.context = context_,
                            .external_url = data_->external_url,
                            .expand_defined = [this](const std::string& defined, const TemplateValue& data) {
                              return expand_defined(defined, data);
                            }};
     auto value = call_template_function(name, arguments, how);
-    if (value) return std::move(*value);
+    if (value) {
+      if (const auto* text = value->as<std::string>()) check_length(text->size());
+      count_bytes(bytes_of(*value));
+      return std::move(*value);
+    }
     refuse(command, value.error().whole ? value.error().message
                                         : fmt::format("error calling {}: {}", name, value.error().message));
   }
@@ -358,7 +392,7 @@ class Expansion {
   std::string name_;
   std::vector<Variable> variables_;
   std::string out_;
-  std::size_t steps_ = 0;
+  std::size_t steps_ = 0, bytes_ = 0;
   int depth_ = 0;
 };
 

@@ -7,9 +7,9 @@
 #include <array>
 #include <optional>
 
-#include "daemon/alerting/promql/literals.hpp"
 #include "daemon/alerting/templates/go_format.hpp"
 #include "daemon/core/base/escape.hpp"
+#include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/utf8.hpp"
 
@@ -220,7 +220,7 @@ TemplateResult js(Arguments arguments, const TemplateCall& /*call*/) {
       out += '\\';
       out += raw;
     } else if (code < 0x20 || (code < 0x80 && std::string_view("<>&=").contains(raw)) ||
-               (code >= 0x80 && !promql::is_printable(point.value))) {
+               (code >= 0x80 && !is_printable(point.value))) {
       out += fmt::format("\\u{:04X}", code);
     } else {
       out += raw;

@@ -110,7 +110,7 @@ TemplateResult re_replace_all(Arguments arguments, const TemplateCall& /*call*/)
   if (!text) return std::unexpected(text.error());
   const auto compiled = compile(*pattern);
   if (!compiled) return call_failure("error parsing regexp: " + compiled.error().message());
-  return compiled->replace_all(*text, *by);
+  return compiled->replace_all(*text, *by, kMaxTemplateText);
 }
 
 template <std::string (*kChange)(std::string_view)>

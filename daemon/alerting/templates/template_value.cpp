@@ -45,4 +45,25 @@ bool is_true(const TemplateValue& value) {
   return std::visit(Truth(), value.value);
 }
 
+std::size_t bytes_of(const TemplateValue& value) {
+  std::size_t bytes = sizeof(TemplateValue);
+  const auto add_labels = [&bytes](const Labels& labels) {
+    for (const auto& [name, text] : labels) bytes += sizeof(Labels::Pair) + name.size() + text.size();
+  };
+  if (const auto* text = value.as<std::string>()) {
+    bytes += text->size();
+  } else if (const auto* labels = value.as<std::shared_ptr<const Labels>>()) {
+    add_labels(**labels);
+  } else if (const auto* data = value.as<std::shared_ptr<const TemplateData>>()) {
+    add_labels((*data)->labels);
+  } else if (const auto* sample = value.as<QuerySamplePtr>()) {
+    add_labels((*sample)->labels);
+  } else if (const auto* samples = value.as<std::shared_ptr<const QuerySamples>>()) {
+    for (const auto& each : **samples) bytes += bytes_of(each);
+  } else if (const auto* arguments = value.as<std::shared_ptr<const TemplateArguments>>()) {
+    for (const auto& [name, each] : **arguments) bytes += name.size() + bytes_of(each);
+  }
+  return bytes;
+}
+
 }  // namespace qw::rules

@@ -13,6 +13,9 @@
 /// them.
 namespace qw::rules {
 
+/// The longest text that a template or one of its functions may produce.
+inline constexpr std::size_t kMaxTemplateText = 1U << 20U;
+
 struct TemplateValue;
 
 /// One element of what `query` returns.
@@ -65,5 +68,7 @@ struct TemplateValue {
 std::string_view type_name(const TemplateValue& value);
 /// Whether `if` takes it for true: not zero, not empty.
 bool is_true(const TemplateValue& value);
+/// About the memory of the value, if nothing in it were shared. Its printed form is not much longer.
+std::size_t bytes_of(const TemplateValue& value);
 
 }  // namespace qw::rules

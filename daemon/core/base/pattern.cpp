@@ -63,8 +63,8 @@ struct Pattern::Compiled {
   }
 
   void append_expanded(std::string& out, std::string_view replacement,
-                       const std::vector<re2::StringPiece>& matched) const {
-    while (!replacement.empty()) {
+                       const std::vector<re2::StringPiece>& matched, std::size_t max_bytes) const {
+    while (!replacement.empty() && out.size() <= max_bytes) {
       const auto dollar = replacement.find('$');
       out += replacement.substr(0, dollar);
       if (dollar == std::string_view::npos) return;
@@ -113,6 +113,10 @@ const std::string& Pattern::text() const {
   return compiled_->text;
 }
 
+std::size_t Pattern::groups() const {
+  return compiled_->groups - 1;
+}
+
 bool Pattern::matches(std::string_view value) const {
   return RE2::FullMatch(piece(value), compiled_->regex);
 }
@@ -121,17 +125,19 @@ bool Pattern::found_in(std::string_view value) const {
   return RE2::PartialMatch(piece(value), compiled_->regex);
 }
 
-std::optional<std::string> Pattern::expand(std::string_view value, std::string_view replacement) const {
+std::optional<std::string> Pattern::expand(std::string_view value, std::string_view replacement,
+                                           std::size_t max_bytes) const {
   std::vector<re2::StringPiece> matched(compiled_->groups);
   if (!compiled_->regex.Match(piece(value), 0, value.size(), RE2::ANCHOR_BOTH, matched.data(),
                               static_cast<int>(matched.size())))
     return std::nullopt;
   std::string out;
-  compiled_->append_expanded(out, replacement, matched);
+  compiled_->append_expanded(out, replacement, matched, max_bytes);
   return out;
 }
 
-std::string Pattern::replace_all(std::string_view value, std::string_view replacement) const {
+std::string Pattern::replace_all(std::string_view value, std::string_view replacement,
+                                 std::size_t max_bytes) const {
   std::vector<re2::StringPiece> matched(compiled_->groups);
   std::string out;
   std::size_t last_end = 0;  // what lies before it is in `out`
@@ -142,7 +148,7 @@ std::string Pattern::replace_all(std::string_view value, std::string_view replac
     const auto end = begin + matched[0].size();
     out += value.substr(last_end, begin - last_end);
     // An empty match right behind another match is none, as in Go.
-    if (end > last_end || begin == 0) compiled_->append_expanded(out, replacement, matched);
+    if (end > last_end || begin == 0) compiled_->append_expanded(out, replacement, matched, max_bytes);
     last_end = end;
     // At least one character further, so that an empty match ends too.
     const auto step = from < value.size() ? next_code_point(value.substr(from)).size : 1;

@@ -1,4 +1,6 @@
 #pragma once
+#include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <optional>
 #include <string>
@@ -16,15 +18,19 @@ class Pattern {
   static Result<Pattern> compile(std::string_view text);
 
   const std::string& text() const;
+  /// The number of capturing groups.
+  std::size_t groups() const;
   /// Whether it matches the whole of `value`, as in every matcher of Prometheus.
   bool matches(std::string_view value) const;
   /// Whether it matches somewhere in `value`.
   bool found_in(std::string_view value) const;
   /// Where it matches the whole of `value`: `replacement` with $1, ${1}, $name and $$ as Go's regexp.Expand
-  /// has them; unknown groups are empty.
-  std::optional<std::string> expand(std::string_view value, std::string_view replacement) const;
-  /// `value` with every match replaced, as Go's ReplaceAllString.
-  std::string replace_all(std::string_view value, std::string_view replacement) const;
+  /// has them; unknown groups are empty. A result that is longer than `max_bytes` is incomplete.
+  std::optional<std::string> expand(std::string_view value, std::string_view replacement,
+                                    std::size_t max_bytes = SIZE_MAX) const;
+  /// `value` with every match replaced, as Go's ReplaceAllString. `max_bytes` is as in expand().
+  std::string replace_all(std::string_view value, std::string_view replacement,
+                          std::size_t max_bytes = SIZE_MAX) const;
 
  private:
   struct Compiled;

@@ -22,8 +22,8 @@ class Patterns {
   std::shared_ptr<const RE2> find(const std::string& pattern);
   std::size_t size() const { return compiled_.size(); }
 
-  static constexpr std::size_t kMaxCached =
-      256;  ///< at the cap all are forgotten, so that no one can grow the daemon
+  /// At the cap all are forgotten. Each may take 1 MiB.
+  static constexpr std::size_t kMaxCached = 64;
 
  private:
   std::unordered_map<std::string, std::shared_ptr<const RE2>> compiled_;

@@ -13,8 +13,8 @@ namespace qw::exporting {
 std::shared_ptr<promql::Gathered> make_gathered(async::WorkerPool& pool);
 
 /// Copies the selections out of the store for a worker, and lets the event loop turn between the pieces.
-/// False if `into` would then have more than `most_points`.
-Task<bool> gather(promql::StoreIndex& index, Nanoseconds offset, std::vector<promql::Ask> selectors,
-                  std::size_t most_points, promql::Gathered& into);
+/// Errors: too_large, if `into` would then have more than `most_points`, or too many series.
+Task<Result<void>> gather(promql::StoreIndex& index, Nanoseconds offset, std::vector<promql::Ask> selectors,
+                          std::size_t most_points, promql::Gathered& into);
 
 }  // namespace qw::exporting

@@ -7,6 +7,7 @@
 #include <boost/system/system_error.hpp>
 #include <new>
 #include <optional>
+#include <unordered_set>
 #include <utility>
 
 #include "daemon/core/async/slots.hpp"
@@ -41,15 +42,6 @@ ServerReply error_reply(const ApiError& error) {
   return net::json_reply(error.status, error_json(error.type, error.message));
 }
 
-/// In Prometheus' words, with our number.
-ApiError too_many_samples(std::size_t most) {
-  return {
-      422, "execution",
-      fmt::format("query processing would load too many samples into memory in query execution: more than "
-                  "{}; select fewer series, a shorter range or a larger step",
-                  most)};
-}
-
 using FormPtr = std::shared_ptr<const Form>;
 
 /// What a worker makes of what was taken out of the store; it owns all that it needs.
@@ -77,8 +69,6 @@ struct Evaluation {
     const auto& times = request.times;
     auto answer = request.range ? evaluate_range(*request.expr, source, times, request.options)
                                 : evaluate(*request.expr, source, times.start, request.options);
-    if (!answer && answer.error().kind() == ErrorKind::too_large)
-      return into.fail(too_many_samples(request.options.max_samples));
     if (!answer) return into.fail(api_error(answer.error()));
     into.take(answer_json(*answer, request.text, request.limit));
   }
@@ -155,10 +145,10 @@ Task<ServerReply> QueryApi::Impl::query(FormPtr form, bool range, bool compresse
   const auto turn = co_await at_work->acquire();
   if (!turn) throw boost::system::system_error(asio::error::operation_aborted);
   const auto gathered = make_gathered(pool);
-  const bool fits =
+  const auto fits =
       co_await gather(index, offset(), asks_of(*request->expr, request->times, request->options),
                       settings.max_points, *gathered);
-  if (!fits) co_return error_reply(too_many_samples(settings.max_points));
+  if (!fits) co_return error_reply(api_error(fits.error()));
   promql::Prefetched taken(*request->expr, *gathered, request->times, request->options);
 
   // The worker sees it when nobody waits for the answer any more.
@@ -189,10 +179,13 @@ Task<ServerReply> QueryApi::Impl::find(FormPtr form, std::string rest, bool comp
   if (!request) co_return error_reply(request.error());
   const promql::StoreSource source(index, offset());
   std::vector<SeriesPtr> found;
+  std::unordered_set<const Series*> known;
   const auto all = std::vector<std::vector<store::Matcher>>(1);
   for (const auto& matchers : request->matchers.empty() ? all : request->matchers) {
-    for (auto& series : source.series(matchers, request->start, request->end))
-      found.push_back(std::move(series));
+    for (auto& series : source.series(matchers, request->start, request->end)) {
+      if (request->matchers.size() <= 1 || known.insert(series.get()).second)
+        found.push_back(std::move(series));
+    }
   }
   std::function<void(Outcome&)> job =
       [found = std::move(found), added = index.added(), limit = request->limit, all_names = rest == "labels",

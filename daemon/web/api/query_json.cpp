@@ -19,6 +19,8 @@ namespace {
 constexpr std::string_view kTruncated = "results truncated due to limit";
 /// A larger answer is refused: while it is written to a slow client it is all in memory.
 constexpr std::size_t kMostBytes = 32U << 20U;
+/// The limit is checked between series, so one more must fit.
+constexpr std::size_t kMostReserved = kMostBytes + (1U << 20U);
 /// Prometheus shows so many warnings, and so many infos.
 constexpr std::size_t kMaxAnnotations = 10;
 
@@ -77,7 +79,10 @@ std::unexpected<Error> too_long() {
                                                 kMostBytes >> 20U));
 }
 
+/// Reserves the memory, because a string that grows needs it twice for a moment.
 void append_result(std::string& out, const promql::Vector& vector) {
+  constexpr std::size_t kBytesOfSample = 400;
+  out.reserve(std::min(vector.size() * kBytesOfSample, kMostReserved));
   out += '[';
   for (const auto& sample : vector) {
     if (out.size() > kMostBytes) return;
@@ -96,7 +101,7 @@ void append_result(std::string& out, promql::Matrix& matrix) {
   constexpr std::size_t kOfSeries = 200, kOfPoint = 24;
   std::size_t expected = out.size() + matrix.size() * kOfSeries;
   for (const auto& series : matrix) expected += series.points.size() * kOfPoint;
-  out.reserve(std::min(expected, kMostBytes));
+  out.reserve(std::min(expected, kMostReserved));
   out += '[';
   for (auto& series : matrix) {
     if (out.size() > kMostBytes) return;
@@ -105,6 +110,7 @@ void append_result(std::string& out, promql::Matrix& matrix) {
     append_json(out, series.labels);
     out += ",\"values\":[";
     for (const auto& point : series.points) {
+      if (out.size() > kMostBytes) return;
       if (out.back() == ']') out += ',';
       append_point(out, point.at, point.value);
     }

@@ -21,6 +21,8 @@
 namespace qw::exporting {
 namespace {
 
+/// The labels of about 80,000 series. Two queries run at a time.
+constexpr std::size_t kMaxQueryBytes = 48U << 20U;
 /// Samples that a query makes, at any one time: some 50 bytes each until its answer is written.
 constexpr std::size_t kMaxQuerySamples = 1'000'000;
 
@@ -89,6 +91,7 @@ QuerySettings query_settings(const RuleService& service) {
   QuerySettings out;
   out.promql.default_step = service.promql_options().default_step;
   out.promql.max_samples = kMaxQuerySamples;
+  out.promql.max_bytes = kMaxQueryBytes;
   return out;
 }
 
@@ -166,9 +169,9 @@ Task<Result<std::string>> AlertHandlers::explanation(std::string alert, std::str
   std::vector<promql::Ask> asks;
   Result<std::string> text;
   do {
-    const bool fits = co_await gather(service_->index(), service_->line(), std::move(asks),
+    const auto fits = co_await gather(service_->index(), service_->line(), std::move(asks),
                                       service_->promql_options().max_samples, *gathered);
-    if (!fits) co_return std::string("the expression reads too many samples to be explained\n");
+    if (!fits) co_return "cannot explain the expression: " + fits.error().message() + "\n";
     auto writing = async::run(pool_, write, {.lane = "explain"});
     text = co_await std::move(writing);
     if (!text) break;  // the worker may still be using `gathered`

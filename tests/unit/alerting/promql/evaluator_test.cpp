@@ -99,6 +99,27 @@ TEST(PromqlEvaluator, SaysWhatItWasAskedInPrometheusWords) {
       "error: multiple matches for labels: many-to-one matching must be explicit (group_left/group_right)");
 }
 
+TEST(PromqlEvaluator, RefusesLabelsBeyondItsMemory) {
+  const auto source = made_source(100);
+  Options options;
+  options.max_bytes = 1U << 20U;
+  const auto with_value = [](const std::string& operand, std::size_t bytes) {
+    return fmt::format(R"(label_replace({}, "v", "{}", "", ""))", operand, std::string(bytes, 'x'));
+  };
+  const auto large = with_value("vector(1)", 20'000);
+  EXPECT_TRUE(evaluate(*parsed(with_value("a", 5'000)), source, kNow, options));
+  for (const auto& query : {with_value("a", 20'000), "a * on() group_left(v) " + large,
+                            fmt::format(R"(count_values by (i) ("{}", a))", std::string(20'000, 'n'))})
+    EXPECT_THAT(instant(query, source, options), HasSubstr("limit of 1 MiB")) << query.substr(0, 30);
+  for (const auto& query : {fmt::format(R"(label_join({}, "v", "", "v", "v", "v", "v"))", large),
+                            fmt::format(R"x(label_replace({}, "v", "$1$1$1$1", "v", "(.*)"))x", large)})
+    EXPECT_THAT(instant(query, source, options), HasSubstr("limit of 64 KiB")) << query.substr(0, 30);
+
+  // 100 series of 31 samples have only one value here, which needs only one label set.
+  options.max_bytes = 10'000;
+  EXPECT_TRUE(evaluate(*parsed(R"(max_over_time(count_values("v", a * 0)[30m:1m]))"), source, kNow, options));
+}
+
 TEST(PromqlEvaluator, RefusesMoreSamplesThanAllowed) {
   const auto source = made_source(100);
   Options options;
@@ -107,7 +128,8 @@ TEST(PromqlEvaluator, RefusesMoreSamplesThanAllowed) {
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().kind(), ErrorKind::too_large);
   EXPECT_EQ(refused.error().message(),
-            "query processing would load too many samples into memory in query execution");
+            "query processing would load too many samples into memory in query execution: more than 99; "
+            "select fewer series, a shorter range or a larger step");
   options.max_samples = 400;
   // What is no longer needed does not count: four vectors of a hundred one after the other.
   EXPECT_EQ(instant("sum(a) + sum(b) + sum(a) + sum(b)", source, options), "{} 59800; ");

@@ -36,6 +36,16 @@ std::string expand(std::string_view text, double value = 1.5) {
   return made ? *made : "EXEC " + made.error().message();
 }
 
+TEST(Template, RefusesValuesThatGrowWithoutLimit) {
+  const auto repeated = [](const std::string& step) {
+    return expand(R"({{ $a := "%[1]s" }}{{ range 60 }}{{ $a = )" + step + " }}{{ end }}done");
+  };
+  EXPECT_EQ(repeated(R"(print $a "x")"), "done");
+  for (const auto* step : {"print $a $a", R"(printf (print $a $a) $a)", R"(reReplaceAll "." $a $a)"})
+    EXPECT_TRUE(repeated(step).contains("larger than 1 MiB")) << step;
+  EXPECT_TRUE(repeated("args $a $a").contains("limit of 64 MiB"));
+}
+
 // The right-hand sides here and below were printed by Go 1.26.
 TEST(Template, PrintsValuesAsGo) {
   EXPECT_EQ(expand("{{ $labels }}|{{ $value }}|{{ $labels.nope }}|{{ .Value }}|{{ $labels.a }}{{.Labels.b}}"),
