@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "daemon/alerting/health/problem.hpp"
+#include "daemon/core/base/bounded_json.hpp"
 #include "daemon/core/base/rfc3339.hpp"
 
 namespace qw::exporting {
@@ -86,9 +87,10 @@ Labels as_problem(Labels labels) {
 }  // namespace
 
 Result<rules::SavedState> read_alerts_of_rules(std::string_view body, WallTime now) {
-  boost::system::error_code invalid;
-  const auto root = boost::json::parse(body, invalid);
-  if (invalid || text_in(root, "status") != "success")
+  const auto parsed = parse_bounded_json(body);
+  if (!parsed) return std::unexpected(parsed.error().within("the response is not a list of rules"));
+  const auto& root = *parsed;
+  if (text_in(root, "status") != "success")
     return fail(ErrorKind::protocol, "the response is not a list of rules");
   rules::SavedState out;
   out.at = unix_millis(now);

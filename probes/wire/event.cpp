@@ -37,7 +37,9 @@ class EventDocument {
 
   std::uint64_t hash_without_send_times() {
     if (!bytes_.contains("ts_") || !root() || !root()->is_object()) return stable_hash(bytes_);
-    auto object = root()->get_object();
+    // A copy would double the memory. root() parses the event again if it is still needed.
+    auto object = std::move(root_->value().get_object());
+    root_.reset();
     erase_send_times(object);
     // Kafka Connect wraps the event if it sends the schema too.
     if (auto* const payload = object.if_contains("payload"); payload != nullptr && payload->is_object())

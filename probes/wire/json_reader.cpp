@@ -4,22 +4,14 @@
 
 #include <algorithm>
 
+#include "daemon/core/base/bounded_json.hpp"
+
 namespace qw::wire {
-namespace {
-
-constexpr std::size_t kMaxDepth = 32;
-
-}  // namespace
 
 Result<json::value> parse_json(std::string_view body, std::size_t most_bytes) {
   if (body.size() > most_bytes)
     return fail(ErrorKind::too_large, fmt::format("the reply exceeds {} MiB", most_bytes >> 20U));
-  boost::system::error_code problem;
-  json::parse_options options;
-  options.max_depth = kMaxDepth;
-  auto value = json::parse(json::string_view(body.data(), body.size()), problem, {}, options);
-  if (problem) return malformed(fmt::format("not JSON: {}", problem.message()));
-  return value;
+  return parse_bounded_json(body);
 }
 
 Result<json::object> parse_json_object(std::string_view body) {
@@ -31,8 +23,10 @@ Result<json::object> parse_json_object(std::string_view body) {
 }
 
 JsonReader JsonReader::of(std::string_view body, std::size_t most_bytes) {
-  const auto whole = std::make_shared<Whole>();
   auto value = parse_json(body, most_bytes);
+  // With the same storage, the assignments below move the document instead of copying it.
+  const auto whole = std::make_shared<Whole>(
+      Whole{.root = json::object(value ? value->storage() : json::storage_ptr()), .problem = std::nullopt});
   if (!value) {
     whole->problem = value.error();
   } else if (value->is_object()) {

@@ -29,7 +29,7 @@ inline std::unexpected<Error> malformed(std::string_view what) {
   return fail(ErrorKind::protocol, std::string(what));
 }
 
-/// Errors: protocol; more than `most_bytes`: too_large.
+/// Errors: protocol; too_large beyond `most_bytes`, or beyond the memory of parse_bounded_json().
 Result<json::value> parse_json(std::string_view body, std::size_t most_bytes = kMaxJsonBytes);
 Result<json::object> parse_json_object(std::string_view body);
 

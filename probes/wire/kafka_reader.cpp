@@ -45,7 +45,7 @@ std::string_view Reader::bytes() {
   return take(length(true).value_or(0));
 }
 
-std::size_t Reader::array(std::size_t least_bytes) {
+std::size_t Reader::array(std::size_t least_bytes, std::size_t decoded_bytes) {
   const std::size_t count = length(true).value_or(0);
   if (count > (bytes_.size() - at_) / least_bytes) {
     refuse("array length exceeds the remaining bytes");
@@ -56,6 +56,12 @@ std::size_t Reader::array(std::size_t least_bytes) {
     refuse("too many array elements in the reply");
     return 0;
   }
+  if (count * decoded_bytes > decoded_left_) {
+    over_limit_ = ok();
+    refuse("the decoded reply exceeds the limit of 48 MiB");
+    return 0;
+  }
+  decoded_left_ -= count * decoded_bytes;
   elements_left_ -= count;
   return count;
 }

@@ -21,6 +21,9 @@ std::string print(const Uuid& id);
 /// of the reply bound it as well: an array is refused when its least size is more than what is left.
 inline constexpr std::size_t kMaxElements = 4'000'000;
 
+/// The memory that the decoded elements of one reply may take.
+inline constexpr std::size_t kMaxDecodedBytes = 48U << 20U;
+
 /// Reads the body of one Kafka reply (big endian), in the classic or in the flexible encoding (KIP-482),
 /// which differ in strings, arrays and tagged fields. The first thing that is wrong ends it: from then on
 /// every read gives zero or nothing and every array is empty, so that a decoder reads straight on and asks
@@ -45,9 +48,12 @@ class Reader {
   /// Null is empty.
   std::string_view bytes();
   /// The count of an array of elements of at least `least_bytes` (> 0) each. Null counts 0.
-  std::size_t array(std::size_t least_bytes);
+  /// `decoded_bytes` is the memory that the caller keeps for each; the default covers a group's member.
+  std::size_t array(std::size_t least_bytes, std::size_t decoded_bytes = 104);
+  /// The count of an array of int32.
+  std::size_t int32_array() { return array(4, 4); }
   /// An array of int32 whose content does not matter.
-  void skip_int32s() { take(array(4) * 4); }
+  void skip_int32s() { take(array(4, 0) * 4); }
   void skip_text() { (void)nullable_text(); }
 
   /// The tagged fields that end each structure of the flexible encoding; in the classic one there are none.
@@ -97,6 +103,7 @@ class Reader {
   std::string_view bytes_;
   std::size_t at_ = 0;
   std::size_t elements_left_;
+  std::size_t decoded_left_ = kMaxDecodedBytes;
   bool flexible_;
   bool over_limit_ = false;
   const char* problem_ = nullptr;

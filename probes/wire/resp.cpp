@@ -22,6 +22,7 @@ class Scanner {
   /// Goes on in `reply`, which holds at least what the last call was given. The reply's length once all of it
   /// is there.
   Result<std::optional<std::size_t>> scan(std::string_view reply);
+  std::size_t elements() const { return elements_; }
 
  private:
   // Each returns false when it needs more bytes.
@@ -206,6 +207,7 @@ struct RespReader::State {
   std::unique_ptr<redisReader, Free> reader;
   std::string buffer;
   std::size_t begin = 0;  // of the reply under way
+  std::size_t decoded_bytes = 0;
   std::optional<Error> error;
 };
 
@@ -251,11 +253,20 @@ Result<std::optional<RespValue>> RespReader::next() {
   const auto length = s.scanner.scan(rest);
   if (!length) return s.broken(length.error());
   if (!*length) return std::nullopt;
+  s.decoded_bytes += **length + s.scanner.elements() * sizeof(RespValue);
+  if (s.decoded_bytes > s.limits.decoded_bytes) {
+    return s.broken({ErrorKind::too_large, fmt::format("the decoded replies exceed the limit of {} bytes",
+                                                       s.limits.decoded_bytes)});
+  }
   auto value = s.build(rest.substr(0, **length));
   if (!value) return s.broken(value.error());
   s.scanner = Scanner(s.limits);
   s.begin += **length;
   return std::move(*value);
+}
+
+std::size_t RespReader::decoded_bytes() const {
+  return state_->decoded_bytes;
 }
 
 bool RespReader::empty() const {

@@ -35,10 +35,11 @@ std::string encode_command(std::span<const std::string_view> words);
 /// What a peer may announce and send in one reply. Checked on the announcement, before anything is allocated
 /// for it (12 bytes make hiredis alone allocate 1.77 GB).
 struct RespLimits {
-  std::size_t reply_bytes = std::size_t{1} << 20;  ///< a whole reply, with everything in it
-  std::size_t line_bytes = std::size_t{1} << 14;   ///< a status or error line
-  std::size_t elements = 100'000;                  ///< of all arrays in a reply together
-  std::size_t depth = 8;                           ///< arrays in arrays; hiredis 0.14 ends here too
+  std::size_t reply_bytes = std::size_t{1} << 20;     ///< a whole reply, with everything in it
+  std::size_t line_bytes = std::size_t{1} << 14;      ///< a status or error line
+  std::size_t elements = 100'000;                     ///< of all arrays in a reply together
+  std::size_t decoded_bytes = std::size_t{64} << 20;  ///< the values of all replies together
+  std::size_t depth = 8;                              ///< arrays in arrays; hiredis 0.14 ends here too
 };
 
 /// A byte stream to values. Every byte passes a scanner of our own first; hiredis sees only whole replies
@@ -59,6 +60,8 @@ class RespReader {
   Result<std::optional<RespValue>> next();
   /// True when no byte is waiting: what was fed ended with a reply.
   bool empty() const;
+  /// The memory of all values that next() has returned.
+  std::size_t decoded_bytes() const;
 
  private:
   struct State;

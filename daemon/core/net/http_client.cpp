@@ -167,6 +167,9 @@ Task<HttpClient::Impl::Attempt> HttpClient::Impl::attempt(std::unique_ptr<Stream
         taken = co_await request.on_body(reader.take_body());
     } else if (taken && reader.body_size() > limits.max_body) {
       taken = fail(ErrorKind::too_large, fmt::format("http: the body exceeds {} bytes", limits.max_body));
+    } else if (taken && reader.body_size() > ReplyMemory::kFreeBytes) {
+      if (!reply.memory) reply.memory = std::make_shared<ReplyMemory>();
+      taken = co_await reply.memory->grow_to(reader.body_size(), deadline);
     }
     if (!taken) {
       Attempt failed(fail_at(ErrorStep::request, taken.error()));

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/core/net/reply_memory.hpp"
 #include "daemon/core/net/stream.hpp"
 
 namespace qw::net {
@@ -35,6 +36,8 @@ struct HttpReply {
   SteadyTime received;
   WallTime wall_sent;
   WallTime wall_received;
+  /// Counts a large body against the shared limit. Keep the reply until its body has been parsed.
+  std::shared_ptr<ReplyMemory> memory;
 };
 
 /// HTTP/1.1 to one host over one kept connection; a fresh one is made when the kept one was closed. Redirects

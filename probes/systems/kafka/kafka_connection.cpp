@@ -7,6 +7,7 @@
 
 #include "daemon/core/base/masking.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/net/reply_memory.hpp"
 #include "daemon/core/net/scram.hpp"
 #include "daemon/core/net/usual_mistakes.hpp"
 #include "probes/systems/kafka/wire/kafka_sasl.hpp"
@@ -231,7 +232,7 @@ Task<Result<void>> KafkaConnection::exchange(std::vector<KafkaRequest> requests,
       done.error().kind() == ErrorKind::refused)
     done = std::unexpected(net::with_fix(done.error(), net::Mistake::maybe_sasl_missing));
   if (!done) close();
-  if (begin_ == end_ && buffer_.size() > kKeptBuffer) buffer_ = std::string();
+  if (begin_ == end_ && buffer_.size() > kKeptBuffer) std::string().swap(buffer_);
   if (!done) co_return fail_at(ErrorStep::request, done.error());
   co_return done;
 }
@@ -274,6 +275,11 @@ Task<Result<void>> KafkaConnection::talk(std::vector<KafkaRequest>& requests, co
     auto taken = take(answered, reply);
     if (!taken) co_return taken;
     in_flight -= request.bytes.size();
+    if (buffer_.size() > kKeptBuffer && end_ - begin_ < kKeptBuffer) {
+      buffer_ = buffer_.substr(begin_, end_ - begin_);
+      buffer_.shrink_to_fit();
+      end_ -= std::exchange(begin_, 0);
+    }
   }
   co_return Result<void>();
 }
@@ -293,6 +299,8 @@ Task<Result<std::string_view>> KafkaConnection::read_frame(std::size_t max_bytes
 
 /// Reads until `needed` bytes are there. The buffer grows with what has come, never with what was announced.
 Task<Result<void>> KafkaConnection::fill(std::size_t needed, SteadyTime deadline) {
+  // The reply is decoded before anything else runs on the loop, so its share ends here.
+  net::ReplyMemory memory;
   while (end_ - begin_ < needed) {
     if (begin_ > 0) {
       std::copy(buffer_.begin() + static_cast<std::ptrdiff_t>(begin_),
@@ -300,7 +308,12 @@ Task<Result<void>> KafkaConnection::fill(std::size_t needed, SteadyTime deadline
       end_ -= begin_;
       begin_ = 0;
     }
-    if (buffer_.size() - end_ < kReadAtOnce / 4) buffer_.resize(std::max(kReadAtOnce, buffer_.size() * 2));
+    if (buffer_.size() - end_ < std::min(kReadAtOnce / 4, needed - end_) || buffer_.size() < kReadAtOnce) {
+      const auto size = std::clamp(buffer_.size() * 2, kReadAtOnce, needed + kReadAtOnce);
+      const auto granted = co_await memory.grow_to(size, deadline);
+      if (!granted) co_return granted;
+      buffer_.resize(size);
+    }
     const std::span<char> room(buffer_.data() + end_, buffer_.size() - end_);
     const auto got = co_await stream_->read_some(room, deadline);
     if (!got) co_return std::unexpected(got.error());

@@ -9,6 +9,7 @@
 #include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/masking.hpp"
+#include "daemon/core/net/reply_memory.hpp"
 #include "daemon/core/net/resolver.hpp"
 #include "daemon/core/net/usual_mistakes.hpp"
 #include "probes/common/login/sigv4.hpp"
@@ -185,6 +186,7 @@ Task<Result<void>> RedisConnection::read_answers(std::size_t replies, RedisExcha
   limits.elements = kMostElements;
   wire::RespReader reader(limits);
   std::array<char, kReadAtOnce> chunk;
+  net::ReplyMemory memory;
   std::size_t bytes = 0;
   while (true) {
     const auto got = co_await stream_->read_some(chunk, deadline);
@@ -194,6 +196,8 @@ Task<Result<void>> RedisConnection::read_answers(std::size_t replies, RedisExcha
     bytes += *got;
     if (bytes > most_bytes_)
       co_return fail(ErrorKind::too_large, fmt::format("reply is larger than {} bytes", most_bytes_));
+    const auto granted = co_await memory.grow_to(std::max(bytes, reader.decoded_bytes()), deadline);
+    if (!granted) co_return granted;
     reader.feed(std::string_view(chunk.data(), *got));
     while (into.answers.size() < replies) {
       auto value = reader.next();

@@ -121,6 +121,15 @@ TEST(KafkaReader, CapsTheElementsOfAllArraysTogether) {
             Error(ErrorKind::too_large, "reply: too many array elements in the reply at offset 8"));
 }
 
+TEST(KafkaReader, CapsTheMemoryOfTheDecodedElements) {
+  const auto bytes = from_hex("000f4240") + std::string(4'000'000, '\0');
+  Reader numbers(bytes, false), members(bytes, false);
+  EXPECT_EQ(numbers.int32_array(), 1'000'000U);
+  EXPECT_EQ(members.array(4), 0U);
+  EXPECT_EQ(members.end("reply").error(),
+            Error(ErrorKind::too_large, "reply: the decoded reply exceeds the limit of 48 MiB at offset 4"));
+}
+
 TEST(KafkaReader, GivesNothingAfterTheFirstProblem) {
   const std::string bytes = from_hex("ffff 0001 61 00000001");
   Reader in = classic(bytes);

@@ -240,5 +240,14 @@ TEST(Resp, EncodesWordsThatHoldAnyByte) {
   EXPECT_EQ(encode_command(words), "*3\r\n$4\r\nAUTH\r\n$4\r\na\r\nb\r\n$0\r\n\r\n");
 }
 
+TEST(Resp, CapsTheMemoryOfAllRepliesTogether) {
+  RespReader reader({.decoded_bytes = 3 * sizeof(RespValue)});
+  reader.feed("*2\r\n+\r\n+\r\n*2\r\n+\r\n+\r\n");
+  ASSERT_TRUE(reader.next());
+  const auto second = reader.next();
+  ASSERT_FALSE(second);
+  EXPECT_EQ(second.error().kind(), ErrorKind::too_large);
+}
+
 }  // namespace
 }  // namespace qw::wire

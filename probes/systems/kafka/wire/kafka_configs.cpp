@@ -44,7 +44,7 @@ void read_config(Reader& in, std::int16_t version, DescribeConfigsReply::Topic& 
   in.boolean();  // read only
   in.int8();     // where it is set
   in.boolean();  // secret
-  for (std::size_t count = in.array(3); count > 0 && in.ok(); --count) {
+  for (std::size_t count = in.array(3, 0); count > 0 && in.ok(); --count) {
     in.skip_text();
     in.skip_text();
     in.int8();
@@ -85,7 +85,7 @@ Result<DescribeConfigsReply> DescribeConfigsReply::read(std::string_view body, s
     in.skip_text();  // the error in words
     in.int8();       // a topic
     topic.name = in.text();
-    for (std::size_t count = in.array(6); count > 0 && in.ok(); --count) read_config(in, version, topic);
+    for (std::size_t count = in.array(6, 0); count > 0 && in.ok(); --count) read_config(in, version, topic);
     in.skip_tags();
   }
   in.skip_tags();

@@ -13,7 +13,7 @@ Run read_topics(Reader& in, Reply* reply) {
   for (std::size_t count = in.array(19); count > 0 && in.ok(); --count) {
     in.uuid();
     AssignedTopic topic{.topic = in.text(), .partitions = {}};
-    const std::size_t partitions = in.array(4);
+    const std::size_t partitions = in.int32_array();
     if (reply != nullptr) topic.partitions.first = static_cast<std::uint32_t>(reply->all_partitions.size());
     topic.partitions.count = static_cast<std::uint32_t>(partitions);
     for (std::size_t i = 0; i < partitions; ++i) {

@@ -112,7 +112,7 @@ Result<Assignment> read_assignment(std::string_view bytes, std::size_t max_eleme
     AssignedTopic topic;
     topic.topic = in.text();
     topic.partitions.first = static_cast<std::uint32_t>(assignment.all_partitions.size());
-    const std::size_t partitions = in.array(4);
+    const std::size_t partitions = in.int32_array();
     topic.partitions.count = static_cast<std::uint32_t>(partitions);
     for (std::size_t i = 0; i < partitions; ++i) assignment.all_partitions.push_back(in.int32());
     assignment.topics.push_back(topic);

@@ -42,7 +42,7 @@ Result<ListOffsetsReply> ListOffsetsReply::read(std::string_view body, std::int1
     Topic topic;
     topic.name = in.text();
     topic.partitions.first = static_cast<std::uint32_t>(reply.all_partitions.size());
-    for (std::size_t count = in.array(22); count > 0 && in.ok(); --count) {
+    for (std::size_t count = in.array(22, sizeof(Partition)); count > 0 && in.ok(); --count) {
       Partition& partition = reply.all_partitions.emplace_back();
       partition.index = in.int32();
       partition.error = static_cast<ErrorCode>(in.int16());

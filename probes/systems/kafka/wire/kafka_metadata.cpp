@@ -19,7 +19,7 @@ Broker read_broker(Reader& in) {
 
 /// Appends a list of brokers, and returns its length.
 std::uint16_t read_ids(Reader& in, std::vector<std::int32_t>& ids) {
-  const std::size_t count = in.array(4);
+  const std::size_t count = in.int32_array();
   if (count > UINT16_MAX) in.refuse("partition has more than 65535 replicas");
   for (std::size_t i = 0; i < count && in.ok(); ++i) ids.push_back(in.int32());
   return static_cast<std::uint16_t>(count);
@@ -48,7 +48,7 @@ Topic read_topic(Reader& in, std::int16_t version, std::vector<Partition>& parti
   if (version >= 10) topic.id = in.uuid();
   topic.internal = in.boolean();
   topic.partitions.first = static_cast<std::uint32_t>(partitions.size());
-  for (std::size_t count = in.array(18); count > 0 && in.ok(); --count) {
+  for (std::size_t count = in.array(18, sizeof(Partition)); count > 0 && in.ok(); --count) {
     partitions.push_back(read_partition(in, version, ids));
   }
   topic.partitions.count = static_cast<std::uint32_t>(partitions.size()) - topic.partitions.first;

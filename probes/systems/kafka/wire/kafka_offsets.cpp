@@ -21,7 +21,8 @@ void write_topics(Writer& out, const std::optional<std::vector<OffsetFetchReques
 
 Run read_commits(Reader& in, std::int16_t version, std::vector<OffsetFetchReply::Commit>& commits) {
   Run run{.first = static_cast<std::uint32_t>(commits.size()), .count = 0};
-  for (std::size_t count = in.array(kLeastCommit); count > 0 && in.ok(); --count) {
+  for (std::size_t count = in.array(kLeastCommit, sizeof(OffsetFetchReply::Commit)); count > 0 && in.ok();
+       --count) {
     OffsetFetchReply::Commit& commit = commits.emplace_back();
     commit.partition = in.int32();
     commit.offset = in.int64();
@@ -36,7 +37,7 @@ Run read_commits(Reader& in, std::int16_t version, std::vector<OffsetFetchReply:
 
 Run read_topics(Reader& in, std::int16_t version, OffsetFetchReply& reply) {
   Run run{.first = static_cast<std::uint32_t>(reply.all_topics.size()), .count = 0};
-  for (std::size_t count = in.array(2); count > 0 && in.ok(); --count) {
+  for (std::size_t count = in.array(2, sizeof(OffsetFetchReply::Topic)); count > 0 && in.ok(); --count) {
     OffsetFetchReply::Topic topic;
     topic.name = in.text();
     topic.commits = read_commits(in, version, reply.all_commits);

@@ -24,7 +24,7 @@ Result<ListPartitionReassignmentsReply> ListPartitionReassignmentsReply::read(st
       Partition& partition = reply.all_partitions.emplace_back();
       partition.index = in.int32();
       in.skip_int32s();  // all replicas
-      partition.adding = static_cast<std::uint32_t>(in.array(4));
+      partition.adding = static_cast<std::uint32_t>(in.int32_array());
       for (std::uint32_t i = 0; i < partition.adding && in.ok(); ++i) in.int32();
       in.skip_int32s();  // removing replicas
       in.skip_tags();

@@ -54,7 +54,7 @@ void read_tasks(Reader& in, Reply* reply) {
   for (std::size_t count = in.array(3); count > 0 && in.ok(); --count) {
     Reply::Tasks tasks;
     tasks.part = in.text();
-    const std::size_t partitions = in.array(4);
+    const std::size_t partitions = in.int32_array();
     if (reply != nullptr) tasks.partitions.first = size_of(reply->all_partitions);
     tasks.partitions.count = static_cast<std::uint32_t>(partitions);
     for (std::size_t i = 0; i < partitions; ++i) {
