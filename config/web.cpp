@@ -55,7 +55,8 @@ void tls_server_fields(Fields& fields, WebConfig& web) {
                "needs client_ca_file");
   fields.check("client_ca_file", client_ca.value.empty() || web.client_auth_type != "NoClientCert",
                "requires a client_auth_type that requests certificates");
-  fields.check("client_allowed_sans", web.client_allowed_sans.empty() || verifies(web.client_auth_type),
+  fields.check("client_allowed_sans",
+               web.client_allowed_sans.empty() || web.client_auth_type == "RequireAndVerifyClientCert",
                "needs client_auth_type RequireAndVerifyClientCert");
   bool server_order = true;
   fields.optional("prefer_server_cipher_suites", &server_order, "");
@@ -87,7 +88,7 @@ std::optional<std::string> problem_of_hash(std::string_view hash) {
 // The mappings whose keys are free: users and headers.
 class WebReader {
  public:
-  explicit WebReader(const std::string& file) : reading_(file) {}
+  explicit WebReader(const std::string& file, Secrets secrets = Secrets::read) : reading_(file, secrets) {}
 
   LoadedWeb read(std::string_view text) {
     Document document;
@@ -187,16 +188,8 @@ class WebReader {
 
 }  // namespace
 
-std::vector<std::string> web_warnings(const WebConfig& web) {
-  // Not an error, because 0.1.0 accepted it and an upgrade must not leave the service down.
-  if (web.client_allowed_sans.empty() || web.client_auth_type != "VerifyClientCertIfGiven") return {};
-  return {
-      "client_allowed_sans does not restrict clients that present no certificate, because client_auth_type "
-      "is VerifyClientCertIfGiven; set it to RequireAndVerifyClientCert"};
-}
-
-LoadedWeb load_web_file(const std::string& file) {
-  WebReader reader(file);
+LoadedWeb load_web_file(const std::string& file, Secrets secrets) {
+  WebReader reader(file, secrets);
   const auto text = read_text_file(file, kMaxText);
   return text ? reader.read(*text) : reader.refuse(text.error().message());
 }

@@ -31,10 +31,7 @@ struct LoadedWeb {
   std::vector<Problem> problems;  ///< config is usable only when this is empty
 };
 
-/// Settings that are valid but protect less than they appear to, each with its fix.
-std::vector<std::string> web_warnings(const WebConfig& web);
-
-LoadedWeb load_web_file(const std::string& file);
+LoadedWeb load_web_file(const std::string& file, Secrets secrets = Secrets::read);
 /// The same for text that is already there; `file` names it in problems and is what relative paths refer to.
 LoadedWeb load_web_text(std::string_view text, const std::string& file);
 

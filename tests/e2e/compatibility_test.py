@@ -304,11 +304,6 @@ class SinceVerdict(SinceHistory):
 class Release955eb63(Release, unittest.TestCase):
     name, version = "955eb63", "0.1.0"
 
-    def test_allowed_names_with_an_optional_certificate_cause_a_warning(self):
-        self.assertRegex(self.check("quorumwatch.yml"), "warning: client_allowed_sans .*RequireAndVerifyClientCert")
-        self.start()
-        self.site.wait_for(lambda: "client_allowed_sans" in self.site.log(), "the warning")
-
 
 class Release9b079fd(SinceRecordings, unittest.TestCase):
     name, version = "9b079fd", "0.1.0"

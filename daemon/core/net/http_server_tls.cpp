@@ -110,7 +110,7 @@ Result<ClientAuth> check_client_auth(const HttpServer::Tls& tls) {
   if (auth->verifies && tls.client_ca_file.empty()) {
     return fail(ErrorKind::config, "client_auth_type: " + tls.client_auth_type + " needs client_ca_file");
   }
-  if (!auth->verifies && !tls.client_allowed_sans.empty())
+  if (tls.client_auth_type != "RequireAndVerifyClientCert" && !tls.client_allowed_sans.empty())
     return fail(ErrorKind::config, "client_allowed_sans: needs client_auth_type RequireAndVerifyClientCert");
   return *auth;
 }

@@ -9,7 +9,7 @@
 #include "daemon/alerting/promql/printer.hpp"
 #include "daemon/alerting/templates/go_format.hpp"
 #include "daemon/core/base/rfc3339.hpp"
-#include "daemon/core/base/text.hpp"
+#include "daemon/core/base/utf8.hpp"
 #include "daemon/web/api/json_stream.hpp"
 #include "daemon/web/api/query_json.hpp"
 #include "daemon/web/server/form.hpp"
@@ -23,8 +23,7 @@ using rules::AlertState;
 using rules::Millis;
 
 json::value text(std::string_view value) {
-  constexpr std::size_t kMaxText = 1 << 20;
-  return json::string(is_valid_utf8(value) ? std::string(value) : sanitize(value, kMaxText));
+  return json::string(made_valid(std::string(value)));
 }
 
 json::object object_of(const Labels& labels) {

@@ -3,7 +3,7 @@
 #include <cmath>
 
 #include "daemon/core/base/rfc3339.hpp"
-#include "daemon/core/base/text.hpp"
+#include "daemon/core/base/utf8.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/stalled_owners.hpp"
 #include "daemon/core/model/wires.hpp"
@@ -29,8 +29,7 @@ json::value number_or_null(const std::optional<double>& value) {
 
 /// What a target said may be no UTF-8, which JSON has to be.
 json::value text(std::string_view value) {
-  constexpr std::size_t kMaxText = 4096;
-  return json::string(is_valid_utf8(value) ? std::string(value) : sanitize(value, kMaxText));
+  return json::string(made_valid(std::string(value)));
 }
 
 json::object labels_object(const auto& pairs) {
@@ -250,21 +249,19 @@ void write_consumers(const Round& round, JsonStream& list) {
   constexpr std::size_t kMaxConsumers = 100;
   const StalledOwners stalled(round);
   const auto rows = consumers_of(round.samples);
-  list.objects(
-      std::span(rows).first(std::min(rows.size(), kMaxConsumers)), [&](const auto& row, JsonStream& out) {
-        out.key("consumer_group").value(text(row.group));
-        out.key("topic").value(text(row.topic));
-        out.key("status").text(qw::name(row.status));
-        out.key("cause").text(describe(row));
-        if (const auto owners = stalled.of(row.group, row.topic); !owners.empty())
-          out.key("stalled_owners").objects(owners, write_owner);
-        out.key("lag_messages").value(number_or_null(row.messages));
-        // The series is absent for a lower bound of 0, but this field has always been a number then.
-        const bool is_lower_bound = std::isinf(row.error_seconds.value_or(0));
-        out.key("lag_seconds").value(number_or_null(is_lower_bound ? row.seconds.value_or(0) : row.seconds));
-        out.key("lag_is_lower_bound").value(is_lower_bound);
-        out.key("lag_error_seconds").value(number_or_null(row.error_seconds));
-      });
+  list.objects(std::span(rows).first(std::min(rows.size(), kMaxConsumers)),
+               [&](const auto& row, JsonStream& out) {
+                 out.key("consumer_group").value(text(row.group));
+                 out.key("topic").value(text(row.topic));
+                 out.key("status").text(qw::name(row.status));
+                 out.key("cause").text(describe(row));
+                 if (const auto owners = stalled.of(row.group, row.topic); !owners.empty())
+                   out.key("stalled_owners").objects(owners, write_owner);
+                 out.key("lag_messages").value(number_or_null(row.messages));
+                 out.key("lag_seconds").value(number_or_null(row.seconds));
+                 out.key("lag_is_lower_bound").value(std::isinf(row.error_seconds.value_or(0)));
+                 out.key("lag_error_seconds").value(number_or_null(row.error_seconds));
+               });
 }
 
 /// The path to one node. All numbers are in the samples.

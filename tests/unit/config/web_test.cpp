@@ -51,10 +51,9 @@ basic_auth_users:
   ASSERT_EQ(web.users.size(), 2U);
   EXPECT_EQ(web.users[0], (std::pair<std::string, std::string>("alice", kHash)));
   EXPECT_EQ(web.users[1].first, "bob");
-  EXPECT_TRUE(web_warnings(web).empty());
 }
 
-TEST(WebConfig, AllowedNamesWithAnOptionalCertificateAreAcceptedWithAWarning) {
+TEST(WebConfig, AllowedNamesWithAnOptionalCertificateAreRefused) {
   const ScratchFolder folder;
   folder.write("a.pem", "pem");
   const auto loaded = load_web_file(folder.write("web.yml", R"(
@@ -65,10 +64,9 @@ tls_server_config:
   client_auth_type: VerifyClientCertIfGiven
   client_allowed_sans: [prometheus.example]
 )"));
-  EXPECT_EQ(problems(loaded), "");
-  const auto warnings = web_warnings(loaded.config);
-  ASSERT_EQ(warnings.size(), 1U);
-  EXPECT_TRUE(warnings[0].contains("RequireAndVerifyClientCert")) << warnings[0];
+  EXPECT_TRUE(
+      problems(loaded).contains("client_allowed_sans: needs client_auth_type RequireAndVerifyClientCert"))
+      << problems(loaded);
 }
 
 TEST(WebConfig, AnEmptyMappingIsNeitherTlsNorPasswords) {

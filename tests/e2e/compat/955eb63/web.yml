@@ -3,7 +3,7 @@ tls_server_config:
   cert_file: cert.pem
   key_file: key.pem
   client_ca_file: cert.pem
-  client_auth_type: VerifyClientCertIfGiven
+  client_auth_type: RequireAndVerifyClientCert
   client_allowed_sans: [localhost]
   min_version: TLS12
   max_version: TLS13

@@ -232,16 +232,6 @@ TEST(HttpServerTls, LetsInOnlyTheAllowedNames) {
   }
 }
 
-TEST(HttpServerTls, ChecksTheNameOfAnOptionalCertificate) {
-  for (const bool allowed : {true, false}) {
-    auto tls = mutual_tls("VerifyClientCertIfGiven");
-    tls.client_allowed_sans = {allowed ? "scraper.example" : "other.example"};
-    Running running(tls);
-    EXPECT_EQ(served(get(running.port, "client")), allowed);
-    EXPECT_TRUE(served(get(running.port, ""))) << "a client without a certificate";
-  }
-}
-
 TEST(HttpServerTls, RefusesWhatWouldNotProtect) {
   struct Case {
     std::function<void(HttpServer::Tls&)> change;
