@@ -11,7 +11,9 @@
 #include "daemon/alerting/notify/http_endpoint.hpp"
 #include "daemon/app/commands/inputs.hpp"
 #include "daemon/app/commands/netrc.hpp"
+#include "daemon/app/server_plan.hpp"
 #include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/base/text.hpp"
 #include "daemon/core/net/http_client.hpp"
 
 namespace qw {
@@ -77,14 +79,22 @@ Result<notify::HttpEndpoint> find_daemon(const std::string& address) {
   return daemon;
 }
 
+bool may_send_login(const notify::HttpEndpoint& daemon) {
+  return daemon.url.tls() || is_loopback(daemon.url.to.host);
+}
+
 Task<void> fetch_path(net::Net& net, const Clock& clock, const notify::HttpEndpoint& daemon, std::string path,
                       Nanoseconds timeout, Result<net::HttpReply>& into) {
   net::HttpClient::Options options;
   options.max_body = kMaxDaemonResponseBytes;
   net::HttpClient client(net, clock, daemon.url.to, daemon.tls, options);
   net::HttpRequest request("GET", daemon.url.path + path);
-  request.headers = daemon.headers();
   const auto deadline = clock.steady() + timeout;
+  into = co_await client.exchange(request, deadline);
+
+  // An entry of .netrc names no port, so the login may be that of another service on the host.
+  if (!into || into->status != 401 || daemon.username.empty() || !may_send_login(daemon)) co_return;
+  request.headers = daemon.headers();
   into = co_await client.exchange(std::move(request), deadline);
 }
 
@@ -103,12 +113,19 @@ std::string describe_failed_request(const notify::HttpEndpoint& daemon, const Re
   }
   // A TLS port responds with this status to a plain HTTP request.
   if (reply->status == 400 && !daemon.url.tls()) return "the daemon returned HTTP 400" + try_tls;
+  if (reply->status == 401 && !may_send_login(daemon))
+    return "authentication required, but a login from ~/.netrc is sent only over TLS or to loopback; set "
+           "tls_server_config in the daemon's web configuration and use https:// in QUORUMWATCH_URL, or "
+           "connect through 127.0.0.1";
   if (reply->status == 401 && !daemon.username.empty())
     return "the daemon rejected the credentials in ~/.netrc";
   if (reply->status == 401)
     return fmt::format(
         "authentication required; add this line to ~/.netrc: machine {} login USER password PASSWORD", host);
-  return reply->status == 404 ? reply->body : fmt::format("the daemon returned HTTP {}", reply->status);
+  if (reply->status == 404) return reply->body;
+  constexpr std::size_t kMaxReasonBytes = 500;
+  const auto reason = reply->status == 403 ? ": " + sanitize(trim(reply->body), kMaxReasonBytes) : "";
+  return fmt::format("the daemon returned HTTP {}{}", reply->status, reason);
 }
 
 }  // namespace
