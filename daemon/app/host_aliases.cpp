@@ -59,6 +59,13 @@ bool share_a_name(const HostSet& some, const HostSet& others) {
   return std::ranges::any_of(some, [&others](const std::string& name) { return others.contains(name); });
 }
 
+HostSet names_of_machine(const probes::OwnNames& own) {
+  if (!own.node.empty()) return {};
+  auto names = own.addresses;
+  if (is_valid_host(own.host_name)) names.insert(normalise_host(own.host_name));
+  return names;
+}
+
 void Machine::merge(const Machine& other) {
   aliases.insert(other.aliases.begin(), other.aliases.end());
   is_named = is_named || other.is_named;

@@ -19,6 +19,9 @@ bool is_lab_address(const std::string& name);
 bool is_short_form(const std::string& name, const std::string& full);
 bool share_a_name(const HostSet& some, const HostSet& others);
 
+/// The name and addresses of this machine. Empty in a Pod, which may not see those of its node.
+HostSet names_of_machine(const probes::OwnNames& own);
+
 /// All that the daemon knows about machines.
 struct HostEvidence {
   HostNames configured = {};                    ///< `hosts`

@@ -71,11 +71,7 @@ Machines group_by_machine(const HostEvidence& evidence, HostSet labels) {
     });
     for (const auto& label : group) {
       // Two entries of `hosts` remain two hosts.
-      if (label == best || named.contains(label)) {
-        out.labels[label] = overlaps;
-      } else {
-        out.names[label] = best;
-      }
+      if (label != best && !named.contains(label)) out.names[label] = best;
     }
   }
   return out;
@@ -105,7 +101,7 @@ Task<void> MachineFinder::update(std::vector<RoundPtr> rounds, std::shared_ptr<c
   const auto deadline = clock_->steady() + kHostLookupTimeout;
   const auto timed_out = co_await look_up_hosts(resolver_, std::move(names), deadline, &evidence);
   // An outage of DNS must not split the machines again.
-  if (!timed_out.empty() && !machines_->labels.empty()) co_return;
+  if (!timed_out.empty() && !machines_->names.empty()) co_return;
 
   Machines found;
   co_await async::run_borrowed(pool_, [&] { found = group_by_machine(evidence, std::move(labels)); });

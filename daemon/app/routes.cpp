@@ -6,6 +6,7 @@
 #include <iterator>
 
 #include "daemon/alerting/rules/links.hpp"
+#include "daemon/app/notify_plan.hpp"
 #include "daemon/app/stop_check.hpp"
 #include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/text.hpp"
@@ -18,6 +19,7 @@
 #include "daemon/web/runbooks/runbook_now.hpp"
 #include "daemon/web/runbooks/runbooks.hpp"
 #include "daemon/web/server/form.hpp"
+#include "daemon/web/server/request_guard.hpp"
 
 namespace qw {
 namespace {
@@ -51,6 +53,14 @@ Reply runbook(Responders& by, ServerRequest request) {
   });
   auto reply = co_await std::move(writing);
   co_return reply ? std::move(*reply) : exporting::timeout_reply(reply.error());
+}
+
+Reply page_with_hosts(Responders& by, status::List list, ServerRequest request) {
+  const exporting::Form form(request.query, "");
+  auto predict =
+      co_await stop_predictor(by, list == status::List::hosts ? std::string(trim(form.get("q"))) : "");
+  auto reply = co_await by.site.list_page(list, std::move(request), std::move(predict));
+  co_return reply;
 }
 
 Reply is_healthy(Responders& /*by*/, ServerRequest /*request*/) {
@@ -132,10 +142,11 @@ constexpr Route kRoutes[] = {
        return by.site.list_page(status::List::clusters, std::move(request));
      }},
     {"/hosts", kGet,
-     "All hosts with their members, and whether each can be stopped. If `q` is a host's name, also the "
+     "All hosts with their members, and the answer of `ok-to-stop` from the latest probe rounds. If `q` is a "
+     "host's name or address, also the "
      "reasons and the commands for its maintenance.",
      [](Responders& by, ServerRequest request) {
-       return by.site.list_page(status::List::hosts, std::move(request));
+       return page_with_hosts(by, status::List::hosts, std::move(request));
      }},
     {"/alerts", kGet, "Pending and firing alerts.",
      [](Responders& by, ServerRequest request) {
@@ -143,7 +154,7 @@ constexpr Route kRoutes[] = {
      }},
     {"/search", kGet, "Targets, members, hosts, alerts, queues and consumer groups whose name contains `q`.",
      [](Responders& by, ServerRequest request) {
-       return by.site.list_page(status::List::search, std::move(request));
+       return page_with_hosts(by, status::List::search, std::move(request));
      }},
     {"/target/SYSTEM/NAME", kGet,
      "Status page for one target: topology, members and history. `range` is 30m, 6h, 24h or 7d. `raw=1` "
@@ -306,6 +317,15 @@ bool allows(const Route& route, std::string_view method) {
   return false;
 }
 
+/// Prometheus and load balancers use any name for these routes, which reveal little.
+bool serves_any_host(const Route& route) {
+  return route.path == "/metrics" || route.path == "/-/healthy" || route.path == "/-/ready";
+}
+
+bool requires_login(const config::WebConfig& web) {
+  return !web.users.empty() || web.client_auth_type == "RequireAndVerifyClientCert";
+}
+
 /// Relative links need the slash at the end of the prefix.
 ServerReply redirect_to_folder(std::string_view prefix) {
   auto reply = net::text_reply(302, "");
@@ -334,15 +354,20 @@ const Route* find_route(std::string_view path) {
 }
 
 Task<ServerReply> answer(Responders& by, ServerRequest request) {
-  auto refusal = co_await by.site.refuse(request);
+  const auto url = by.configuration.url();
+  auto refusal = exporting::refuse_cross_site(request, url);
+  if (!refusal) refusal = co_await by.site.refuse(request);
   if (refusal) co_return std::move(*refusal);
   const auto* route = find_route(request.path);
   // A reverse proxy may pass the path of the external URL on, or remove it. Scrapes and peers never send it.
-  if (const auto prefix = route ? "" : path_prefix_of(by.configuration.url()); !prefix.empty()) {
+  if (const auto prefix = route ? "" : path_prefix_of(url); !prefix.empty()) {
     if (request.path == prefix) co_return redirect_to_folder(prefix);
     if (request.path.starts_with(prefix)) route = find_route(request.path.erase(0, prefix.size()));
   }
   if (!route) co_return net::text_reply(404, "not found\n");
+  if (!serves_any_host(*route) && !requires_login(by.configuration.web()))
+    refusal = exporting::refuse_foreign_host(request, host_name(), url);
+  if (refusal) co_return std::move(*refusal);
   if (!allows(*route, request.method)) co_return method_not_allowed(*route);
   auto reply = co_await route->answer(by, std::move(request));
   co_return reply;
@@ -376,7 +401,7 @@ With `target`, each also has `unmeasured`: the signals that it lacks (`signal`, 
 `notified` means that an alert fired, and `paged` that it was critical. While it fires, the incident's `delivery` says in words whether Alertmanager accepted it.
 If no alert has fired and the one for the incident's problem is disabled, `disabled_alert` is its name. Otherwise it is `null`.
 `leader_names` has the `leaders` with the names of their hosts, for display.
-The top-level `delivery_note` is `null` unless this daemon notifies nobody.
+The top-level `delivery_note` is `null` unless this daemon notifies nobody, or an Alertmanager rejects its alerts. `heartbeat_note` is `null` unless the heartbeat is withheld from an Alertmanager.
 `configuration_warnings` has a `text` for a failed reload, and for rules that are not loaded.
 
 **`/api/v1/ok-to-stop`**: `answer` (`yes`, `no` or `unknown`), `hosts` (`host`, `known`, `members`), `clusters` (`system`, `target`, `answer`, `reason`, `permanent`, `accepted`,
@@ -405,7 +430,12 @@ std::string print_routes() {
   std::string out =
       "# HTTP API\n\nWords in capitals are placeholders. Unknown paths return 404 and unsupported methods "
       "return 405. If the web\nconfiguration defines users, every path requires authentication. If "
-      "`rules.external_url` has a path, every route is also served below it.\n\n| Path | "
+      "`rules.external_url` has a path, every route is also served below it.\n\n"
+      "A POST that a browser sends on behalf of another site returns 403. Without a login, a listener on "
+      "loopback also returns 403\nunless the `Host` header is an IP address, `localhost`, the machine's name "
+      "or the host of `rules.external_url`.\n`/metrics`, `/-/healthy` and `/-/ready` accept any `Host` "
+      "header."
+      "\n\n| Path | "
       "Methods | Description |\n|---|---|---|\n";
   for (const auto& route : kRoutes)
     out += fmt::format("| `{}` | {} | {} |\n", route.path, route.methods, route.what);

@@ -55,8 +55,8 @@ std::span<const Route> routes();
 /// Null if no route serves `path`.
 const Route* find_route(std::string_view path);
 
-/// The route's response, or 401 without valid credentials, 404 for an unknown path and 405 for another
-/// method.
+/// The route's response, or 401 without valid credentials, 403 for a request from a foreign site, 404 for an
+/// unknown path and 405 for another method.
 Task<net::ServerReply> answer(Responders& by, net::ServerRequest request);
 
 /// The routes as a page of Markdown.

@@ -27,6 +27,10 @@ StopOutcome unknown_outcome(std::string reason) {
 /// One request. The configuration and the placement may change during each await.
 class StopCheck {
  public:
+  /// For a page, which takes the daemon's own machine for the caller's, and accepts evidence of any age.
+  explicit StopCheck(Responders& by) : by_(&by), evidence_{.own = probes::own_names(by.clock.steady())} {
+    evidence_.caller = names_of_machine(evidence_.own);
+  }
   StopCheck(Responders& by, const exporting::Form& form)
       : by_(&by),
         hosts_(form.all("host")),
@@ -42,7 +46,10 @@ class StopCheck {
       take_snapshot();
       co_await resolve_names();
       StopReport report;
-      co_await async::run_borrowed(&by_->pool, [&] { report = evaluate(); });
+      co_await async::run_borrowed(&by_->pool, [&] {
+        identify_hosts();
+        report = evaluate();
+      });
       if (is_fresh_ || by_->clock.steady() >= began_ + kMaxStopCheckWait) co_return report;
 
       for (const auto& id : needed_) by_->targets.request_risks(id, began_);
@@ -61,6 +68,34 @@ class StopCheck {
     const auto path = "/api/v1/ok-to-stop?local=1&" + query;
     const auto reply = co_await client.get(path, began_ + kMaxStopCheckWait + kHostLookupTimeout);
     co_return reply ? StopReport::parse(reply->body).value_or(StopReport()) : StopReport();
+  }
+
+  /// Collects the evidence for predict(), about `searched` and all hosts with a member.
+  Task<void> prepare_page(std::string searched) {
+    take_snapshot();
+    for (const auto& target : by_->configuration.config().targets) {
+      if (const auto id = id_of(target); is_cluster(id.system) && !risks_.contains(id))
+        elsewhere_.push_back(id);
+    }
+    co_await async::run_borrowed(&by_->pool, [&] {
+      const auto hosts = hosts_of_members();
+      hosts_.assign(hosts.begin(), hosts.end());
+    });
+    if (is_valid_host(searched)) hosts_.push_back(std::move(searched));
+    co_await resolve_names();
+    hosts_.clear();
+  }
+
+  status::StopPrediction predict(const std::string& host) {
+    if (!stopped_) identify_hosts();
+    hosts_ = {host};
+    stopped_->request(hosts_);
+    auto report = evaluate();
+    for (const auto& id : elsewhere_)
+      report.clusters.try_emplace(
+          id, unknown_outcome("another daemon probes this target; the command queries it"));
+    const auto answer = report.answer();
+    return {.answer = answer, .labels = stopped_->hosts_of(host), .clusters = std::move(report.clusters)};
   }
 
  private:
@@ -103,25 +138,23 @@ class StopCheck {
     if (!timed_out.empty()) timed_out_ = std::move(timed_out);
   }
 
-  StoppedHosts identify_hosts(StopReport& report) const {
-    HostSet others;
-    std::map<std::string, std::vector<std::string>> members;
+  HostSet hosts_of_members() const {
+    HostSet out;
     for (const auto& round : snapshot_->rounds) {
       for (const auto& member : members_in(*round->facts))
-        others.emplace(machine_of(round->tuning.get(), member));
-      if (!round->risks) continue;
-      for (const auto& [member, host] : round->risks->hosts)
-        members[host].push_back(fmt::format("{} {} {}", round->target.system, round->target.name, member));
-    }
-
-    StoppedHosts out(evidence_, hosts_, risks_, std::move(others));
-    for (const auto& name : hosts_) {
-      auto& entry = report.hosts[name];
-      entry.known = out.is_known(name);
-      for (const auto& host : out.hosts_of(name))
-        entry.members.insert(members[host].begin(), members[host].end());
+        out.emplace(machine_of(round->tuning.get(), member));
     }
     return out;
+  }
+
+  void identify_hosts() {
+    members_.clear();
+    for (const auto& round : snapshot_->rounds) {
+      if (!round->risks) continue;
+      for (const auto& [member, host] : round->risks->hosts)
+        members_[host].push_back(fmt::format("{} {} {}", round->target.system, round->target.name, member));
+    }
+    stopped_ = std::make_unique<StoppedHosts>(evidence_, hosts_, risks_, hosts_of_members());
   }
 
   std::vector<std::string> waivers_of(const TargetId& id) const {
@@ -181,10 +214,15 @@ class StopCheck {
 
   StopReport evaluate() {
     StopReport report;
-    const auto stopped = identify_hosts(report);
+    for (const auto& name : hosts_) {
+      auto& entry = report.hosts[name];
+      entry.known = stopped_->is_known(name);
+      for (const auto& host : stopped_->hosts_of(name))
+        entry.members.insert(members_[host].begin(), members_[host].end());
+    }
     is_fresh_ = true;
     for (const auto& [id, risks] : risks_) {
-      if (auto outcome = outcome_of(id, risks.get(), stopped)) {
+      if (auto outcome = outcome_of(id, risks.get(), *stopped_)) {
         report.clusters.emplace(id, std::move(*outcome));
       } else {
         report.unaffected.insert(id);
@@ -202,7 +240,7 @@ class StopCheck {
 
   Responders* by_;
   std::vector<std::string> hosts_, accepted_;
-  SteadyTime began_;
+  SteadyTime began_ = SteadyTime::min();
   HostEvidence evidence_;
   std::string timed_out_;  ///< a name whose lookup timed out
   std::shared_ptr<const HostNames> configured_;
@@ -211,6 +249,9 @@ class StopCheck {
   store::SnapshotPtr snapshot_;
   std::vector<members::Standing> discovery_;
   RisksByTarget risks_;
+  std::vector<TargetId> elsewhere_;                          ///< the clusters that other daemons probe
+  std::map<std::string, std::vector<std::string>> members_;  ///< by host
+  std::unique_ptr<StoppedHosts> stopped_;
   std::set<TargetId> needed_;
   bool is_fresh_ = false;
 };
@@ -253,6 +294,12 @@ void add_other_daemons(const Responders& by, std::span<const StopReport> peers, 
 }
 
 }  // namespace
+
+Task<status::StopPredictor> stop_predictor(Responders& by, std::string searched) {
+  const auto check = std::make_shared<StopCheck>(by);
+  co_await check->prepare_page(std::move(searched));
+  co_return std::bind_front(&StopCheck::predict, check);
+}
 
 Task<net::ServerReply> ok_to_stop_reply(Responders& by, net::ServerRequest request) {
   const exporting::Form form(request.query, "");

@@ -36,30 +36,33 @@ bool has_short_form_of(const Machine& machine, const Machine& other) {
 }  // namespace
 
 StoppedHosts::StoppedHosts(const HostEvidence& evidence, std::span<const std::string> requested,
-                           const RisksByTarget& clusters, HostSet others) {
-  HostSet with_members;
+                           const RisksByTarget& clusters, HostSet others)
+    : aliases_(evidence), clusters_(&clusters), known_(std::move(others)) {
   for (const auto& [id, cluster] : clusters) {
     if (!cluster) continue;
-    for (const auto& [member, host] : cluster->hosts) with_members.insert(host);
+    for (const auto& [member, host] : cluster->hosts) with_members_.insert(host);
   }
-  auto known = std::move(others);
-  known.insert(with_members.begin(), with_members.end());
-  for (const auto& [address, name] : evidence.configured) known.insert(name);
-  known.erase("");
-  const HostAliases aliases(evidence);
-  for (const auto& host : known) machines_.emplace(host, aliases.identify(host));
+  known_.insert(with_members_.begin(), with_members_.end());
+  for (const auto& [address, name] : evidence.configured) known_.insert(name);
+  known_.erase("");
+  for (const auto& host : known_) machines_.emplace(host, aliases_.identify(host));
+  request(requested);
+}
 
+void StoppedHosts::request(std::span<const std::string> requested) {
+  requested_.clear();
+  stopped_.clear();
   for (const auto& name : requested) {
     auto& entry = requested_[name];
-    entry.machine = aliases.identify_requested(name, known);
+    entry.machine = aliases_.identify_requested(name, known_);
     for (const auto& [host, machine] : machines_) {
       if (share_a_name(machine.aliases, entry.machine.aliases)) entry.hosts.insert(host);
     }
     stopped_.insert(entry.hosts.begin(), entry.hosts.end());
     entry.is_machine_name = entry.machine.is_named || (!is_ip_address(name) && !is_loopback_name(name) &&
-                                                       !share_a_name(entry.hosts, with_members));
+                                                       !share_a_name(entry.hosts, with_members_));
     // An entry of `hosts` may lack an address, so there the other members need entries too.
-    for (const auto& [id, cluster] : clusters) {
+    for (const auto& [id, cluster] : *clusters_) {
       if (cluster && !entry.machine.is_named) add_siblings(*cluster, entry);
     }
   }

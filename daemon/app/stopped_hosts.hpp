@@ -9,10 +9,13 @@ namespace qw {
 /// rest.
 class StoppedHosts {
  public:
-  /// `others` are the hosts of targets that are not clusters.
+  /// `others` are the hosts of targets that are not clusters. `evidence` and `clusters` must stay valid for
+  /// as long as request() is called.
   StoppedHosts(const HostEvidence& evidence, std::span<const std::string> requested,
                const RisksByTarget& clusters, HostSet others = {});
 
+  /// Replaces the requested hosts.
+  void request(std::span<const std::string> requested);
   bool is_known(const std::string& requested) const;
   /// The requested machine under the names that targets use.
   const HostSet& hosts_of(const std::string& requested) const { return requested_.at(requested).hosts; }
@@ -34,6 +37,9 @@ class StoppedHosts {
   void add_unplaced(const Risks& cluster, std::map<std::string, std::string>& into) const;
   std::string describe_unplaced(const std::map<std::string, std::string>& members) const;
 
+  HostAliases aliases_;
+  const RisksByTarget* clusters_;
+  HostSet with_members_, known_;
   std::map<std::string, Machine> machines_;  ///< by the name that a target uses
   std::map<std::string, Requested> requested_;
   HostSet stopped_;

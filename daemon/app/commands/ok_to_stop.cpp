@@ -27,16 +27,15 @@ bool means_caller(const std::string& host) {
   return is_loopback_name(host) && !is_lab_address(host);
 }
 
-/// The name and addresses of this machine, if it is one of `hosts`. A Pod may not see those of its node.
+/// The name and addresses of this machine, if it is one of `hosts`.
 HostSet describe_caller(const std::vector<std::string>& hosts, const probes::OwnNames& own) {
-  auto names = own.addresses;
-  if (is_valid_host(own.host_name)) names.insert(normalise_host(own.host_name));
+  const auto names = names_of_machine(own);
   bool is_requested = false;
   for (const auto& host : hosts) {
     const auto name = normalise_host(host);
     is_requested = is_requested || means_caller(name) || names.contains(name);
   }
-  return is_requested && own.node.empty() && names.size() <= kMaxCallerNames ? names : HostSet();
+  return is_requested && names.size() <= kMaxCallerNames ? names : HostSet();
 }
 
 void warn_of_broad_waivers(const Flags& flags, std::ostream& err) {

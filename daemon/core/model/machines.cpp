@@ -9,11 +9,6 @@ std::string_view Machines::name_of(std::string_view label) const {
   return found == names.end() ? label : std::string_view(found->second);
 }
 
-HostSet Machines::labels_of(std::string_view name) const {
-  const auto found = labels.find(name);
-  return found == labels.end() ? HostSet{std::string(name)} : found->second;
-}
-
 std::vector<std::string> Machines::advice(std::string_view name) const {
   std::vector<std::string> out;
   for (const auto& [label, machine] : names) {

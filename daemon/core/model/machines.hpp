@@ -14,11 +14,8 @@ namespace qw {
 struct Machines {
   /// The name of the machine, for each label that differs from it.
   std::map<std::string, std::string, std::less<>> names;
-  /// For each machine with several labels, all that stop with it. They include a name with several addresses.
-  std::map<std::string, HostSet, std::less<>> labels;
 
   std::string_view name_of(std::string_view label) const;
-  HostSet labels_of(std::string_view name) const;
   /// Sentences that say what to add to `hosts`: for one machine, or for all if `name` is empty.
   std::vector<std::string> advice(std::string_view name = {}) const;
 };

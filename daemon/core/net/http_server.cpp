@@ -4,6 +4,7 @@
 
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <ranges>
 #include <set>
 #include <vector>
 
@@ -91,6 +92,22 @@ void HttpServer::Impl::move(ServerClient& client, ClientPhase to) {
   if (next < wake.expiry()) wake.cancel();
 }
 
+void HttpServer::Impl::begin_upload(ServerClient& client, std::size_t bytes) {
+  client.upload_bytes = bytes;
+  // Smaller bodies cannot exceed the limit, even on all connections.
+  if (bytes * limits.max_connections <= limits.max_upload_bytes) return;
+  std::size_t total = bytes;
+  std::vector<ServerClient*> too_many;
+  for (auto* entry : clients.all(ClientPhase::request) | std::views::reverse) {
+    auto* const other = static_cast<ServerClient*>(entry);
+    if (other == &client || other->upload_bytes == 0) continue;
+    total += other->upload_bytes;
+    if (total > limits.max_upload_bytes) too_many.push_back(other);
+  }
+  stats.evicted += too_many.size();
+  for (auto* other : too_many) close(*other);
+}
+
 void HttpServer::Impl::begin_reply(ServerClient& client, const ServerReply& reply) {
   client.reply_began = SystemClock().steady();
   client.body = reply.body.get();
@@ -112,19 +129,22 @@ bool HttpServer::Impl::note_progress(ServerClient& client) {
 /// Each slow reader keeps its body in memory. Those that made progress last may go on.
 void HttpServer::Impl::limit_slow_readers(SteadyTime now) {
   std::set<const std::string*> bodies;
-  std::size_t bytes = 0;
+  std::size_t all_bytes = 0, slow_bytes = 0;
   std::vector<ServerClient*> too_many;
   const auto& writing = clients.all(ClientPhase::writing);
   for (auto at = writing.rbegin(); at != writing.rend(); ++at) {
     auto& client = *static_cast<ServerClient*>(*at);
-    if (client.body == nullptr || now - client.reply_began < limits.write_timeout) continue;
-    if (bodies.contains(client.body)) continue;
-    if (!bodies.empty() && bytes + client.body->size() > limits.max_slow_bytes) {
+    if (client.body == nullptr || bodies.contains(client.body)) continue;
+    const auto size = client.body->size();
+    const bool is_slow = now - client.reply_began >= limits.write_timeout;
+    if ((is_slow && slow_bytes > 0 && slow_bytes + size > limits.max_slow_bytes) ||
+        (size > kReplySlice && all_bytes > 0 && all_bytes + size > limits.max_reply_bytes)) {
       too_many.push_back(&client);
       continue;
     }
     bodies.insert(client.body);
-    bytes += client.body->size();
+    all_bytes += size;
+    if (is_slow) slow_bytes += size;
   }
   stats.timeouts += too_many.size();
   for (auto* client : too_many) close(*client);

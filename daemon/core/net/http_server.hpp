@@ -20,7 +20,11 @@ struct ServerRequest {
   std::string accept;
   std::string accept_encoding;
   std::string authorization;
+  std::string host;        ///< the Host header, with its port
+  std::string origin;      ///< the Origin header
+  std::string fetch_site;  ///< the Sec-Fetch-Site header
   std::string peer_ip;
+  bool on_loopback_listener = false;  ///< the listener is bound to a loopback address
   std::string body;
 };
 
@@ -68,6 +72,8 @@ class HttpServer {
     Nanoseconds reply_timeout = std::chrono::minutes(15);  ///< for the whole reply
     /// Of all bodies that have been written for longer than `write_timeout`. One may be larger.
     std::size_t max_slow_bytes = 32 << 20;
+    std::size_t max_reply_bytes = 64 << 20;  ///< of all bodies that are being written; one may be larger
+    std::size_t max_upload_bytes = 8 << 20;  ///< of all request bodies that are being received
   };
   struct Stats {
     std::size_t connections = 0;

@@ -42,7 +42,9 @@ struct ServerClient : ClientQueues::Client {
   std::shared_ptr<HttpServer::Impl> server;
   asio::ip::tcp::socket socket;
   std::string ip;
+  bool on_loopback_listener = false;
   std::shared_ptr<ServerStream> stream;  ///< null unless a stream is being sent
+  std::size_t upload_bytes = 0;          ///< 0 unless a request body is being received
   SteadyTime reply_began;
   const std::string* body = nullptr;  ///< null unless a body is being sent
 };
@@ -54,6 +56,8 @@ struct HttpServer::Impl : std::enable_shared_from_this<HttpServer::Impl> {
   /// Closes the client that is needed least. False if handlers are running for all of them.
   bool evict_one();
   void move(ServerClient& client, ClientPhase to);
+  /// Closes the oldest uploads if all together exceed `max_upload_bytes`.
+  void begin_upload(ServerClient& client, std::size_t bytes);
   void begin_reply(ServerClient& client, const ServerReply& reply);
   /// Restarts the write timeout. False if the client is gone or has exceeded the reply timeout.
   bool note_progress(ServerClient& client);

@@ -32,7 +32,7 @@ bool is_out_of_descriptors(const error_code& error) {
          error == asio::error::no_buffer_space || error == asio::error::no_memory;
 }
 
-void admit_client(const std::shared_ptr<HttpServer::Impl>& server, tcp::socket socket) {
+void admit_client(const std::shared_ptr<HttpServer::Impl>& server, tcp::socket socket, bool on_loopback) {
   close_on_exec(socket.native_handle());
   error_code ignored;
   socket.set_option(tcp::no_delay(true), ignored);
@@ -45,17 +45,19 @@ void admit_client(const std::shared_ptr<HttpServer::Impl>& server, tcp::socket s
     ++server->stats.evicted;
     return;
   }
-  server->tasks.spawn("http client",
-                      serve_client(std::make_unique<ServerClient>(server, std::move(socket)), server->tls));
+  auto client = std::make_unique<ServerClient>(server, std::move(socket));
+  client->on_loopback_listener = on_loopback;
+  server->tasks.spawn("http client", serve_client(std::move(client), server->tls));
 }
 
-Task<void> accept_clients(std::shared_ptr<HttpServer::Impl> server, tcp::acceptor& acceptor) {
+Task<void> accept_clients(std::shared_ptr<HttpServer::Impl> server, tcp::acceptor& acceptor,
+                          bool on_loopback) {
   while (acceptor.is_open()) {
     auto accepted = co_await acceptor.async_accept(asio::as_tuple(asio::use_awaitable));
     auto& [error, socket] = accepted;
     if (!acceptor.is_open()) co_return;
     if (!error) {
-      admit_client(server, std::move(socket));
+      admit_client(server, std::move(socket), on_loopback);
       continue;
     }
     if (error == asio::error::connection_aborted) continue;
@@ -115,7 +117,7 @@ Result<std::uint16_t> start_listener(const std::shared_ptr<HttpServer::Impl>& se
 
   const auto bound = acceptor.local_endpoint(error);
   server->acceptors.push_back(std::move(acceptor));
-  server->tasks.spawn("http accept", accept_clients(server, server->acceptors.back()));
+  server->tasks.spawn("http accept", accept_clients(server, server->acceptors.back(), ip.is_loopback()));
   return bound.port();
 }
 

@@ -149,7 +149,11 @@ Task<bool> ServerSession::serve_request() {
   // No route needs a body of unknown length, and Beast 1.81 fails an assertion in parse_chunk_header if a
   // chunk header arrives in pieces.
   const bool chunked = !error && parser.chunked();
-  if (!error && !chunked) error = co_await read(parser, Part::body);
+  if (!error && !chunked) {
+    server_.begin_upload(client_, parser.content_length().value_or(0));
+    error = co_await read(parser, Part::body);
+    client_.upload_bytes = 0;
+  }
   if (client_.gone()) co_return false;
 
   ServerRequest request;
@@ -172,7 +176,11 @@ Task<bool> ServerSession::serve_request() {
   request.accept = message[http::field::accept];
   request.accept_encoding = message[http::field::accept_encoding];
   request.authorization = message[http::field::authorization];
+  request.host = message[http::field::host];
+  request.origin = message[http::field::origin];
+  request.fetch_site = message["Sec-Fetch-Site"];
   request.peer_ip = client_.ip;
+  request.on_loopback_listener = client_.on_loopback_listener;
   request.body = std::move(message.body());
   server_.move(client_, ClientPhase::handling);
   const ServerReply reply = co_await call_handler(server_, std::move(request));

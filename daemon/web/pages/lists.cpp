@@ -47,60 +47,6 @@ std::string list_url(const ListQuery& query, std::string_view team) {
   return url;
 }
 
-using HostOutcomes = std::vector<std::pair<const TargetId*, StopOutcome>>;
-using ClustersByLabel = std::map<std::string_view, std::vector<const Round*>>;
-
-/// Covers the clusters of all teams, because they all stop with the host.
-ClustersByLabel clusters_by_label(const View& view) {
-  ClustersByLabel out;
-  for (const auto& round : view.snapshot->rounds) {
-    if (!round->risks) continue;
-    for (const auto& [label, outcome] : round->risks->by_host) out[label].push_back(round.get());
-  }
-  return out;
-}
-
-/// The outcome for a cluster that has members under several labels of one machine.
-StopOutcome predict_for_labels(const View& view, const Risks& cluster, const HostSet& labels) {
-  const auto stores = stores_of(cluster.requirements, [&view](const TargetId& id) {
-    const auto found = std::ranges::find(view.snapshot->rounds, id, &Round::target);
-    return found == view.snapshot->rounds.end() ? nullptr : (*found)->risks;
-  });
-  return predict_stop(cluster, labels, stores).value_or(StopOutcome());
-}
-
-HostOutcomes outcomes_of_host(const View& view, const ClustersByLabel& clusters, std::string_view host) {
-  const auto labels = view.machines->labels_of(host);
-  HostOutcomes out;
-  for (const auto& label : labels) {
-    const auto found = clusters.find(label);
-    if (found == clusters.end()) continue;
-    for (const auto* round : found->second) {
-      const auto known = std::ranges::find(out, &round->target, &HostOutcomes::value_type::first);
-      if (known == out.end()) {
-        out.emplace_back(&round->target, round->risks->by_host.at(label));
-      } else {
-        known->second = predict_for_labels(view, *round->risks, labels);
-      }
-    }
-  }
-  return out;
-}
-
-/// Whether the outcomes by host cover all that could be affected.
-bool locates_all_clusters(const View& view) {
-  for (const auto& [target, standing] : view.placement) {
-    if (!standing.here && is_cluster(target.system)) return false;
-  }
-  bool has_clusters = false;
-  for (const auto& round : view.snapshot->rounds) {
-    if (!is_cluster(round->target.system)) continue;
-    if (!round->risks || round->risks->by_host.empty()) return false;
-    has_clusters = true;
-  }
-  return has_clusters;
-}
-
 void write_stop_answer(Html& html, StopAnswer answer) {
   constexpr std::array<std::string_view, 3> kMarks{"\xE2\x9C\x93", "?", "\xE2\x9C\x95"};
   constexpr std::array<std::string_view, 3> kStyles{"answer good", "answer part", "answer bad"};
@@ -121,8 +67,8 @@ std::string maintenance_commands(std::string_view host, std::string_view alertma
 /// Writes the tables of one list page.
 class ListWriter {
  public:
-  ListWriter(const View& view, const ListQuery& query, Html& html)
-      : view_(&view), query_(&query), html_(&html), text_(lower_case(query.text)) {
+  ListWriter(const View& view, const ListQuery& query, const StopPredictor& predict, Html& html)
+      : view_(&view), query_(&query), predict_(&predict), html_(&html), text_(lower_case(query.text)) {
     for (const auto& round : view.snapshot->rounds) {
       if (query.team.empty() || team_of(*round) == query.team) rounds_.emplace(round->target, round.get());
     }
@@ -158,36 +104,32 @@ class ListWriter {
   }
 
   bool write_hosts() {
-    // A link from an alert has the label, which may be an alias.
-    const auto wanted = view_->machines->name_of(query_->text);
     auto hosts = host_states(*view_);
-    std::erase_if(hosts, [&](const HostState& host) {
-      return (host.name != wanted && !matches(host.name)) ||
-             std::ranges::none_of(host.cells,
+    std::erase_if(hosts, [this](const HostState& host) {
+      return std::ranges::none_of(host.cells,
                                   [this](const auto& cell) { return rounds_.contains(cell.first); });
     });
-    if (hosts.empty()) return false;
-    names_host_ = std::ranges::count(hosts, wanted, &HostState::name) > 0;
+    const auto searched = query_->text.empty() ? StopPrediction() : predict(query_->text);
+    const auto wanted = find_searched_host(hosts, searched);
+    names_host_ = !wanted.empty();
     // The page of db-1 must not show the answer for db-10.
-    if (is_host_page()) std::erase_if(hosts, [wanted](const HostState& host) { return host.name != wanted; });
+    std::erase_if(hosts, [&](const HostState& host) {
+      return host.name != wanted && (is_host_page() || !matches(host.name));
+    });
+    if (hosts.empty()) return false;
     sort_stably(hosts, [](const HostState& host) { return -static_cast<int>(host.worst); });
     const auto section =
         is_host_page() ? begin_section(*html_, "hosts", "State") : begin_section(*html_, "hosts", "Hosts");
-    write_host_advice(names_host_ ? wanted : "");
-    const auto clusters = clusters_by_label(*view_);
-    const auto best = locates_all_clusters(*view_) ? StopAnswer::yes : StopAnswer::unknown;
+    write_host_advice(wanted);
     write_rows(hosts, {"host", "state", "members of", "can be stopped"}, kListRows,
                [&](Html& row, const HostState& host) {
                  write_host_cells(row, host);
-                 auto worst = best;
-                 for (const auto& [target, outcome] : outcomes_of_host(*view_, clusters, host.name))
-                   worst = std::max(worst, outcome.answer);
                  const auto cell = row.in("td", {{"data-n", "can be stopped"}});
-                 write_stop_answer(row, worst);
+                 write_stop_answer(row, host.name == wanted ? searched.answer : predict(host.name).answer);
                  if (host.name != wanted)
                    row.leaf("a", {{"href", "/hosts?q=" + percent_encode(host.name)}}, "why");
                });
-    if (names_host_) write_maintenance(wanted, outcomes_of_host(*view_, clusters, wanted));
+    if (names_host_) write_maintenance(wanted, searched);
     return true;
   }
 
@@ -247,6 +189,24 @@ class ListWriter {
  private:
   bool matches(std::string_view text) const { return text_.empty() || lower_case(text).contains(text_); }
 
+  StopPrediction predict(std::string_view host) const {
+    return *predict_ ? (*predict_)(std::string(host)) : StopPrediction();
+  }
+
+  /// The host that has the searched text as a name or an address. Empty if there is none, or several.
+  std::string_view find_searched_host(const std::vector<HostState>& hosts,
+                                      const StopPrediction& searched) const {
+    // A link from an alert has the label, which may be an alias.
+    const auto named = std::ranges::find(hosts, view_->machines->name_of(query_->text), &HostState::name);
+    if (named != hosts.end()) return named->name;
+    std::set<std::string_view> names;
+    for (const auto& label : searched.labels) {
+      const auto found = std::ranges::find(hosts, view_->machines->name_of(label), &HostState::name);
+      if (found != hosts.end()) names.insert(found->name);
+    }
+    return names.size() == 1 ? *names.begin() : std::string_view();
+  }
+
   bool has_matching_member(const Round& round) const {
     return std::ranges::any_of(round.samples, [this](const Sample& sample) {
       const auto& labels = sample.series->labels;
@@ -277,23 +237,34 @@ class ListWriter {
     lines.finish(*html_, advice.size(), " names to add to the configuration");
   }
 
-  void write_maintenance(std::string_view host, const HostOutcomes& outcomes) {
-    html_->leaf("h3", fmt::format("Stopping {}", host));
+  void write_stop_reasons(const StopPrediction& prediction) {
+    if (prediction.clusters.empty()) {
+      html_->leaf("p", prediction.answer == StopAnswer::yes
+                           ? "No monitored cluster depends on this host."
+                           : "The daemon monitors no cluster, or cannot identify this host.");
+      return;
+    }
+    std::vector<std::pair<TargetId, StopOutcome>> outcomes(prediction.clusters.begin(),
+                                                           prediction.clusters.end());
+    sort_stably(outcomes, [](const auto& entry) { return -static_cast<int>(entry.second.answer); });
     write_rows(outcomes, {"target", "can be stopped", "reason"}, kListRows,
                [this](Html& row, const auto& entry) {
                  {
                    const auto cell = row.in("th", {{"scope", "row"}});
-                   write_target(row, *entry.first);
+                   write_target(row, entry.first);
                  }
                  {
                    const auto cell = row.in("td", {{"data-n", "can be stopped"}});
                    write_stop_answer(row, entry.second.answer);
                  }
-                 row.leaf("td", {{"data-n", "reason"}},
-                          with_host_names(find_tuning(*view_, *entry.first), entry.second.reason));
+                 const auto cell = row.in("td", {{"data-n", "reason"}});
+                 write_with_code(row, with_host_names(find_tuning(*view_, entry.first), entry.second.reason));
                });
-    if (!locates_all_clusters(*view_))
-      html_->leaf("p", "Only clusters that this daemon probes and can assign to hosts are shown.");
+  }
+
+  void write_maintenance(std::string_view host, const StopPrediction& prediction) {
+    html_->leaf("h3", fmt::format("Stopping {}", host));
+    write_stop_reasons(prediction);
 
     // Servers can report any text as a member's name, and it must not reach a shell.
     if (!is_valid_host(host)) return;
@@ -338,6 +309,7 @@ class ListWriter {
 
   const View* view_;
   const ListQuery* query_;
+  const StopPredictor* predict_;
   Html* html_;
   std::string text_;
   bool names_host_ = false;
@@ -346,11 +318,11 @@ class ListWriter {
 
 }  // namespace
 
-std::string list_page(const View& view, const ListQuery& query) {
+std::string list_page(const View& view, const ListQuery& query, const StopPredictor& predict) {
   const auto name = kListNames.at(std::to_underlying(query.list));
   const bool is_search = query.list == List::search;
   Html html;
-  ListWriter writer(view, query, html);
+  ListWriter writer(view, query, predict, html);
   {
     // A search reads every queue, so its results are not refreshed.
     const auto part = html.in("div", {{"id", is_search ? "results" : "part-list"}});

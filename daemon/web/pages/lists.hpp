@@ -1,5 +1,7 @@
 #pragma once
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <string>
 
 #include "daemon/web/pages/view.hpp"
@@ -14,7 +16,15 @@ struct ListQuery {
   std::string team = {};  ///< only what has this `team` label
 };
 
-/// /clusters, /hosts, /alerts and /search.
-std::string list_page(const View& view, const ListQuery& query);
+/// What `ok-to-stop` answers for one name or address.
+struct StopPrediction {
+  StopAnswer answer = StopAnswer::unknown;
+  HostSet labels = {};  ///< the values of the `host` label that stop with it
+  std::map<TargetId, StopOutcome> clusters = {};
+};
+using StopPredictor = std::function<StopPrediction(const std::string& host)>;
+
+/// /clusters, /hosts, /alerts and /search. Without `predict`, no host's answer is known.
+std::string list_page(const View& view, const ListQuery& query, const StopPredictor& predict = {});
 
 }  // namespace qw::status

@@ -306,10 +306,11 @@ Task<Result<LivePage::Body>> LivePage::target(TargetId id, status::TargetQuery q
   co_return body;
 }
 
-Task<Result<LivePage::Body>> LivePage::list(status::ListQuery query, bool compressed) {
+Task<Result<LivePage::Body>> LivePage::list(status::ListQuery query, status::StopPredictor predict,
+                                            bool compressed) {
   auto write = [view = std::make_shared<const status::View>(impl_->view()), query = std::move(query),
-                compressed] {
-    const auto page = status::list_page(*view, query);
+                predict = std::move(predict), compressed] {
+    const auto page = status::list_page(*view, query, predict);
     return std::make_shared<const std::string>(compressed ? gzip(page) : page);
   };
   // One at a time, so that open lists cannot occupy all workers.

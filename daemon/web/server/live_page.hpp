@@ -42,7 +42,7 @@ class LivePage {
   Task<Result<Body>> page(bool compressed);
   /// The page of a target; null: there is none of this name.
   Task<Result<Body>> target(TargetId id, status::TargetQuery query, bool compressed);
-  Task<Result<Body>> list(status::ListQuery query, bool compressed);
+  Task<Result<Body>> list(status::ListQuery query, status::StopPredictor predict, bool compressed);
   /// The changes since the page that says `query` ("since=17"); null: there are too many that look.
   Task<std::shared_ptr<net::ServerStream>> open(std::string query);
   /// Ends all streams: who may look has changed.

@@ -265,14 +265,14 @@ Task<ServerReply> Site::target_page(ServerRequest request) {
   co_return html_reply(std::move(*body), compressed);
 }
 
-Task<ServerReply> Site::list_page(status::List list, ServerRequest request) {
+Task<ServerReply> Site::list_page(status::List list, ServerRequest request, status::StopPredictor predict) {
   constexpr std::size_t kLongestSearch = 256;
   const bool compressed = accepts_gzip(request.accept_encoding);
   const Form form(request.query, "");
   status::ListQuery query{.list = list,
                           .text = std::string(trim(form.get("q").substr(0, kLongestSearch))),
                           .team = std::string(form.get("team").substr(0, kLongestSearch))};
-  auto body = co_await impl_->live.list(std::move(query), compressed);
+  auto body = co_await impl_->live.list(std::move(query), std::move(predict), compressed);
   co_return body ? html_reply(std::move(*body), compressed) : timeout_reply(body.error());
 }
 

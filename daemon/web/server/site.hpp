@@ -57,7 +57,8 @@ class Site {
   /// /target/SYSTEM/NAME
   Task<net::ServerReply> target_page(net::ServerRequest request);
   /// /clusters, /hosts, /alerts and /search
-  Task<net::ServerReply> list_page(status::List list, net::ServerRequest request);
+  Task<net::ServerReply> list_page(status::List list, net::ServerRequest request,
+                                   status::StopPredictor predict = {});
   /// Everything that the pages show now.
   status::View view();
   /// The data of the status page's plots; null until the first sample.

@@ -42,7 +42,7 @@ class Readers {
     for (std::size_t i = 0; i < kPages; ++i) {
       auto& socket = sockets.emplace_back(io);
       socket.connect({asio::ip::address_v4::loopback(), port});
-      asio::write(socket, asio::buffer(std::string("GET /events HTTP/1.1\r\nHost: h\r\n\r\n")));
+      asio::write(socket, asio::buffer(std::string("GET /events HTTP/1.1\r\nHost: localhost\r\n\r\n")));
       waiting.push_back({.fd = socket.native_handle(), .events = POLLIN, .revents = 0});
       ++open_;
     }

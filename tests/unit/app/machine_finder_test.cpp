@@ -11,7 +11,6 @@ TEST(Machines, ANameBelongsToTheConfiguredHostWithItsAddress) {
       .lookups = {{"db-2.example", {"10.0.0.2"}}, {"all.example", {"10.0.0.1", "10.0.0.2"}}}};
   const auto machines = group_by_machine(evidence, {"db-1", "db-2", "db-2.example", "all.example"});
   EXPECT_THAT(machines.names, testing::ElementsAre(testing::Pair("db-2.example", "db-2")));
-  EXPECT_EQ(machines.labels_of("db-1"), (HostSet{"all.example", "db-1"}));
   EXPECT_THAT(machines.advice(),
               testing::ElementsAre(testing::HasSubstr("\"db-2.example\" to the entry `db-2`")));
   EXPECT_TRUE(machines.advice("db-1").empty());

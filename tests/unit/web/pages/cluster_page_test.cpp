@@ -299,14 +299,18 @@ TEST(ListPages, FilterByTextAndTeamAndStaySmall) {
 }
 
 TEST(ListPages, AHostHasItsOwnAnswerAndACompleteCommand) {
-  auto risks = std::make_shared<Risks>();
-  risks->by_host = {{"db-1", {.answer = StopAnswer::no}}, {"db-10", {}}};
+  const StopPredictor predict = [](const std::string& host) {
+    return StopPrediction{.answer = host == "db-10" ? StopAnswer::yes : StopAnswer::no,
+                          .labels = {host == "10.0.0.1" ? "db-1" : host}};
+  };
   RoundBuilder round("redis", "cache");
-  round.round.risks = risks;
   auto view =
       view_with({round.add(kUp, 1, {{"member", "db-1:1"}}).add(kUp, 1, {{"member", "db-10:1"}}).build()});
   view.alertmanager_url = "http://pager:9093/a'b";
-  EXPECT_THAT(list_page(view, {.list = List::hosts}),
+  EXPECT_THAT(list_page(view, {.list = List::hosts}), AllOf(HasSubstr("? unknown"), Not(HasSubstr("✓ yes"))));
+  EXPECT_THAT(list_page(view, {.list = List::hosts, .text = "10.0.0.1"}, predict),
+              AllOf(HasSubstr("Stopping db-1<"), HasSubstr("✕ no"), Not(HasSubstr("✓ yes"))));
+  EXPECT_THAT(list_page(view, {.list = List::hosts}, predict),
               AllOf(HasSubstr("bad\">✕ no"), HasSubstr("good\">✓ yes")));
   EXPECT_THAT(read_markup(list_page(view, {.list = List::hosts, .text = "db-1"})).text,
               AllOf(HasSubstr("Host db-1"), Not(HasSubstr("db-10")),

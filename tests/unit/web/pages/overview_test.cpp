@@ -316,7 +316,7 @@ TEST(IncidentCard, TheSentenceAndTheFirstStepAreAboutTheSameTarget) {
 
 TEST(HostGrid, JoinsTheLabelsOfOneMachine) {
   auto view = view_with({cluster(kEtcd, "a")});
-  view.machines = std::make_shared<const Machines>(Machines{.names = {{"a", "b"}}, .labels = {}});
+  view.machines = std::make_shared<const Machines>(Machines{.names = {{"a", "b"}}});
   EXPECT_THAT(text_in(view, "part-hosts"), HasSubstr("b✕★ 1 of 2 down"));
 }
 
