@@ -8,6 +8,7 @@
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/net/base64.hpp"
 #include "daemon/core/net/usual_mistakes.hpp"
+#include "probes/common/connections/http_errors.hpp"
 #include "probes/common/connections/http_timing.hpp"
 
 namespace qw::probes {
@@ -31,9 +32,10 @@ bool is_failed_http_login(const net::HttpReply& reply) {
 
 Error describe_status(const HttpMember::Token& token, const net::HttpReply& reply) {
   const bool refused = reply.status == 401 || reply.status == 403;
-  const auto body = mask_secrets(trim(reply.body), secrets_of(token));
+  const auto denial = refused && token.shows_denials ? mask_secrets(trim(reply.body), secrets_of(token)) : "";
   const auto error = Error(refused ? ErrorKind::rejected : ErrorKind::protocol,
-                           fmt::format("HTTP status {}{}{}", reply.status, body.empty() ? "" : ": ", body),
+                           denial.empty() ? describe_http_error(reply.status, reply.body)
+                                          : fmt::format("HTTP status {}: {}", reply.status, denial),
                            codes::http(reply.status))
                          .at(is_failed_http_login(reply) ? ErrorStep::login : ErrorStep::request);
   // Go and nginx respond in plain text to a plain request on a TLS port.
@@ -53,6 +55,8 @@ Task<Result<void>> put_piece(async::WorkerPool* pool,
 }
 
 }  // namespace
+
+HttpMember::Token::Token() = default;
 
 HttpMember::Token HttpMember::Token::bearer(const Secret& token) {
   if (token.empty()) return {};

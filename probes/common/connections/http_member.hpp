@@ -20,7 +20,7 @@ class HttpMember {
  public:
   /// An authentication header, such as "X-Consul-Token". It is not sent if the value is empty.
   struct Token {
-    Token() = default;
+    Token();
     Token(std::string its_header, Secret its_value, std::vector<Secret> its_parts = {})
         : header(std::move(its_header)), value(std::move(its_value)), parts(std::move(its_parts)) {}
 
@@ -29,6 +29,9 @@ class HttpMember {
     std::vector<Secret> parts;  ///< what `value` is made of, which a reply may quote separately
     /// The keys that configure it, for error messages. Empty means `token_file`.
     std::string_view keys;
+    /// Whether the body of status 401 or 403 describes the login and may be shown. An application's body is
+    /// unknown.
+    bool shows_denials = true;
 
     static Token bearer(const Secret& token);
     static Token basic(std::string_view username, const Secret& password);
@@ -84,7 +87,7 @@ class HttpMember {
     co_return value;
   }
   /// The error for an unexpected status: rejected for 401 and 403, otherwise protocol. It has the code
-  /// codes::http(), and quotes the body with credentials masked.
+  /// codes::http(), and quotes only the body of a denial, with credentials masked.
   Error refusal_in(const net::HttpReply& reply) const;
   /// The last reply was valid despite its status, so it causes no backoff.
   void cancel_backoff() { client_->cancel_backoff(); }

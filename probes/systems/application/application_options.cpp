@@ -115,6 +115,7 @@ void read_login(config::Fields& fields, ApplicationOptions& options) {
   fields.check("token_file", username.empty() || token.source.empty(), "cannot be combined with 'username'");
   options.token = username.empty() ? HttpMember::Token::bearer(token.value)
                                    : HttpMember::Token::basic(username, password.value);
+  options.token.shows_denials = false;
   if (options.token.value.empty()) options.token.keys = "'token_file', or 'username' and 'password_file'";
 }
 

@@ -17,7 +17,15 @@ struct Reply {
   WallTime wall_received;
 };
 
-/// Like HttpMember::get(), but with the wall times, and with only the reason of the server's long errors.
+/// A denial is long, so only its reason is shown. Other reasons can quote documents, and are never shown.
+inline Error refusal_of(const HttpMember& member, net::HttpReply reply) {
+  if (reply.status == 401 || reply.status == 403) {
+    if (auto reason = wire::elasticsearch::parse_error_reason(reply.body)) reply.body = std::move(*reason);
+  }
+  return member.refusal_in(reply);
+}
+
+/// Like HttpMember::get(), but with the wall times, and with the errors of refusal_of().
 template <class T>
 Task<Result<Reply<T>>> request(HttpMember& member, std::string_view path,
                                Result<T> (*parse)(std::string_view), SteadyTime deadline,
@@ -29,10 +37,7 @@ Task<Result<Reply<T>>> request(HttpMember& member, std::string_view path,
       held ? held->exchange(member, std::move(get), deadline) : member.exchange(std::move(get), deadline);
   auto reply = co_await std::move(sending);
   if (!reply) co_return std::unexpected(reply.error().within(api));
-  if (reply->status != 200) {
-    if (auto reason = wire::elasticsearch::parse_error_reason(reply->body)) reply->body = std::move(*reason);
-    co_return std::unexpected(member.refusal_in(*reply).within(api));
-  }
+  if (reply->status != 200) co_return std::unexpected(refusal_of(member, std::move(*reply)).within(api));
   auto value = co_await member.read<T>(std::move(reply->body), parse);
   if (!value) co_return std::unexpected(value.error().within(api));
   co_return Reply<T>{std::move(*value), RequestTimes{reply->sent, reply->received}, reply->wall_sent,

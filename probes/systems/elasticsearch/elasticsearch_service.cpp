@@ -1,5 +1,7 @@
 #include "probes/systems/elasticsearch/elasticsearch_service.hpp"
 
+#include "probes/systems/elasticsearch/elasticsearch_request.hpp"
+
 namespace qw::probes::elasticsearch {
 namespace {
 
@@ -29,8 +31,7 @@ CheckResult result_of_write(const HttpMember& node, Result<net::HttpReply> reply
   const bool is_blocked = reply->status == 403 && has_error(reply, "cluster_block_exception");
   const bool is_index_setting = has_error(reply, "FORBIDDEN/5/") || has_error(reply, "FORBIDDEN/8/") ||
                                 has_error(reply, "index_closed_exception");
-  if (auto reason = wire::elasticsearch::parse_error_reason(reply->body)) reply->body = std::move(*reason);
-  const auto error = node.refusal_in(*reply);
+  const auto error = refusal_of(node, std::move(*reply));
   if (is_index_setting)
     return CheckResult::impossible(
         GapReason::unsupported,

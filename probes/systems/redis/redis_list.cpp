@@ -25,7 +25,8 @@ Result<void> check_list_replies(const RedisExchange& replies) {
       return fail(ErrorKind::rejected, "the user lacks +llen +lindex on this key: grant both, and %R~KEY",
                   code);
     if (code == "WRONGTYPE") return fail(ErrorKind::protocol, "the key is not a list", code);
-    if (value.is(wire::RespValue::Kind::error)) return fail(ErrorKind::protocol, sanitize(value.text), code);
+    if (value.is(wire::RespValue::Kind::error))
+      return fail(ErrorKind::protocol, wire::describe_redis_error(value), code);
   }
   const auto& length = replies.value(kListLength);
   if (!length.is(wire::RespValue::Kind::integer) || length.integer < 0)

@@ -10,7 +10,7 @@ namespace {
 
 CheckResult redis_write_failure(const wire::RespValue& reply) {
   const auto code = wire::error_code(reply);
-  auto text = sanitize(reply.text, 300);
+  auto text = wire::describe_redis_error(reply);
   if (code == "NOPERM" || code == "NOAUTH")
     return CheckResult::impossible(GapReason::permission,
                                    "grant the user +set on ~quorumwatch:write-check:*");

@@ -7,6 +7,7 @@
 #include "daemon/core/base/masking.hpp"
 #include "daemon/core/base/text.hpp"
 #include "probes/wire/kafka_reader.hpp"
+#include "probes/wire/known_phrases.hpp"
 
 namespace qw::wire::cql {
 namespace {
@@ -66,6 +67,29 @@ SqlRows read_rows(BigEndian& in) {
   return rows;
 }
 
+/// Only the errors of the protocol, the login and the permissions cannot quote a partition key or a value.
+std::string describe_cql_error(std::string_view code, std::string_view text, const Secret& password) {
+  constexpr std::string_view kProtocolError = "0x000a";
+  if (code == kProtocolError || code == kBadCredentials || code == kUnauthorized)
+    return mask_secrets(text, password);
+  constexpr std::pair<std::string_view, std::string_view> kNames[] = {
+      {"0x0000", "server error"},           {"0x1000", "too few replicas are alive"},
+      {"0x1001", "the node is overloaded"}, {"0x1002", "the node is bootstrapping"},
+      {"0x1100", "write timeout"},          {"0x1200", "read timeout"},
+      {"0x1300", "read failure"},           {"0x1500", "write failure"},
+      {"0x2000", "syntax error"},           {"0x2200", "invalid request"}};
+  constexpr std::string_view kPhrases[] = {"Keyspace quorumwatch does not exist",
+                                           "keyspace quorumwatch does not exist",
+                                           "does not exist",
+                                           "unconfigured table",
+                                           "Undefined column name",
+                                           "disk usage exceeds failure threshold",
+                                           "Guardrail",
+                                           "No space left on device"};
+  const auto* const name = std::ranges::find(kNames, code, [](const auto& entry) { return entry.first; });
+  return with_known_phrase(std::string(name == std::end(kNames) ? "error" : name->second), text, kPhrases);
+}
+
 }  // namespace
 
 std::string write_startup() {
@@ -101,7 +125,7 @@ Result<SqlRows> read_body(const Head& head, std::string_view body, const Secret&
     const auto text = in.text();
     const bool outage = (code == kBadCredentials && text.contains("Unable to perform authentication")) ||
                         (code == kUnauthorized && text.contains("Unable to perform authorization"));
-    return fail(ErrorKind::rejected, fmt::format("{} ({})", mask_secrets(text, password), code),
+    return fail(ErrorKind::rejected, fmt::format("{} ({})", describe_cql_error(code, text, password), code),
                 outage ? kAuthenticationUnavailable : std::string_view(code));
   }
   if (head.opcode != Opcode::result || in.int32() != kRows) return SqlRows();

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "daemon/core/base/text.hpp"
+#include "probes/wire/known_phrases.hpp"
 
 namespace qw::wire::mongodb {
 namespace {
@@ -66,15 +67,36 @@ Result<bson::Document> read_body(std::string_view body) {
   return bson::Document::parse(body.substr(kBodyPrefixBytes));
 }
 
+std::string describe_error(const bson::Document& failure) {
+  // ProtocolError, Unauthorized, AuthenticationFailed, MechanismUnavailable and AtlasError concern the login.
+  constexpr std::uint64_t kAboutLogin[] = {17, 13, 18, 334, 8000};
+  constexpr std::string_view kPhrases[] = {"No space left on device",
+                                           "User writes blocked",
+                                           "waiting for replication timed out",
+                                           "Not enough data-bearing nodes",
+                                           "not running with --replSet",
+                                           "no replset config has been received",
+                                           "operation exceeded time limit",
+                                           "read-only mode",
+                                           "duplicate key",
+                                           "not primary",
+                                           "no such command"};
+  const auto code = failure.count("code");
+  const auto message = failure.text("errmsg");
+  const auto name = failure.text("codeName");
+  const auto text = code && std::ranges::count(kAboutLogin, *code) > 0
+                        ? sanitize(message)
+                        : with_known_phrase(is_label_name(name) ? sanitize(name, 48) : "the command failed",
+                                            message, kPhrases);
+  return code ? fmt::format("{} (code {})", text, *code) : text;
+}
+
 std::optional<CommandError> read_error(const bson::Document& reply) {
   if (reply.flag("ok")) return std::nullopt;
   const auto code = reply.count("code");
-  auto message = sanitize(reply.text("errmsg"));
-  if (message.empty()) message = "the server reported a failure without a reason";
-  if (code) message += fmt::format(" (code {})", *code);
   std::string name(reply.text("codeName"));
   if (name.empty() && code) name = std::to_string(*code);
-  return CommandError{classify_code(code.value_or(0)), std::move(message), std::move(name)};
+  return CommandError{classify_code(code.value_or(0)), describe_error(reply), std::move(name)};
 }
 
 }  // namespace qw::wire::mongodb

@@ -36,5 +36,8 @@ struct CommandError {
 };
 /// Nothing if the command succeeded.
 std::optional<CommandError> read_error(const bson::Document& reply);
+/// The code and its name, for a failed command or write. `errmsg` can quote a document, so it is repeated
+/// only if it concerns the login.
+std::string describe_error(const bson::Document& failure);
 
 }  // namespace qw::wire::mongodb

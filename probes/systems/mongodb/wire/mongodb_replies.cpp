@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "daemon/core/base/text.hpp"
+#include "probes/systems/mongodb/wire/mongodb_message.hpp"
 
 namespace qw::wire::mongodb {
 namespace {
@@ -186,7 +187,7 @@ std::optional<WriteError> read_write_error(const bson::Document& reply) {
     if (failure.empty()) return std::nullopt;
   }
   const auto code = failure.count("code").value_or(0);
-  return WriteError{code, fmt::format("{} (code {})", sanitize(failure.text("errmsg")), code)};
+  return WriteError{code, describe_error(failure)};
 }
 
 Result<ShardMap> read_shard_map(const bson::Document& reply) {

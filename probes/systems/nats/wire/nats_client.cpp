@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "probes/wire/json_reader.hpp"
+#include "probes/wire/known_phrases.hpp"
 
 namespace qw::wire {
 namespace {
@@ -14,11 +15,29 @@ Result<NatsOperation> read_nats_acknowledgement(std::string_view message, std::s
   if (message.starts_with("NATS/1.0 503")) return NatsOperation{no_responders, bytes};
   auto reply = JsonReader::of(message.substr(std::min(message.find('{'), message.size())));
   if (reply.has("error")) {
-    const std::string text(reply.inner("error").text("description"));
+    constexpr std::string_view kPhrases[] = {"expected stream does not match",
+                                             "invalid operation on sealed stream",
+                                             "maximum messages exceeded",
+                                             "maximum messages per subject exceeded",
+                                             "maximum bytes exceeded",
+                                             "message size exceeds maximum allowed",
+                                             "insufficient storage resources",
+                                             "insufficient memory resources",
+                                             "insufficient resources",
+                                             "resource limits exceeded for account",
+                                             "no space left on device",
+                                             "JetStream system temporarily unavailable",
+                                             "stream is offline",
+                                             "too many requests"};
+    auto error = reply.inner("error");
+    const auto text = error.text("description");
+    const auto code = error.if_count("err_code");
+    const auto summary = code ? fmt::format("JetStream error {}", *code) : "JetStream error";
     const bool is_setting = text.contains("expected stream") || text.contains("sealed stream") ||
                             text.starts_with("maximum messages") || text.starts_with("maximum bytes") ||
                             text.starts_with("message size");
-    return reply.finish(NatsOperation{is_setting ? unsuitable_stream : rejected, bytes, text});
+    return reply.finish(NatsOperation{is_setting ? unsuitable_stream : rejected, bytes,
+                                      with_known_phrase(summary, text, kPhrases)});
   }
   if (!reply.has("seq")) reply.complain("seq", "a JetStream acknowledgement");
   return reply.finish(NatsOperation{stored, bytes});

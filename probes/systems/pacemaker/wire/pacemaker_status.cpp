@@ -139,9 +139,9 @@ class StatusReader : public XmlReader {
     const auto id = operation.substr(0, operation.rfind(fmt::format("_{}_", has["task"])));
     const auto clone = out_.clones.find(without_instance(id));
     if (clone == out_.clones.end()) return;
-    const auto reason = has["exitreason"].empty() ? has["exitstatus"] : has["exitreason"];
+    // `exitreason` is the resource agent's own text, which can quote a command line or a database's error.
     clone->second.failure =
-        sanitize(fmt::format("{} failed on {}: {}", has["task"], has["node"], reason), 300);
+        sanitize(fmt::format("{} failed on {}: {}", has["task"], has["node"], has["exitstatus"]), 300);
   }
 
   /// The scheduler stops everything that depends on a disabled resource, so none of that is missed.

@@ -34,7 +34,7 @@ std::unexpected<Error> no_reply_to(std::string_view command, const RespValue& re
   return fail(
       kind,
       fmt::format("{}: {}", command,
-                  reply.is(RespValue::Kind::error) ? sanitize(reply.text) : "unexpected reply format"),
+                  reply.is(RespValue::Kind::error) ? describe_redis_error(reply) : "unexpected reply format"),
       error_code(reply));
 }
 

@@ -145,7 +145,9 @@ TEST_F(Harmless, AFailedHttpLoginBacksOffAndNeverQuotesTheSecret) {
     const auto memory = ProbeMemory::for_new_target();
     const auto probe = make(system, http_.address(), memory);
     const auto first = poll(*probe).value();
-    EXPECT_THAT(first.message(), ::testing::HasSubstr(padding + "*** Basic ***"));
+    // An application's body is never quoted.
+    EXPECT_THAT(first.message(), ::testing::HasSubstr(system == "application" ? "HTTP status 401: check"
+                                                                              : padding + "*** Basic ***"));
     EXPECT_THAT(first.message(), ::testing::ContainsRegex(
                                      "check ('username' and 'password_file'|'token_file'|'api_key_file')"));
     EXPECT_EQ(rounds_with_requests(*probe, 5), 2);

@@ -19,7 +19,7 @@ TEST(NatsClient, TellsTheRepliesToAPublicationApart) {
   EXPECT_EQ(nats_operation("HMSG i 1 16 16\r\nNATS/1.0 503\r\n\r\n\r\n").kind, Kind::no_responders);
   const auto rejected = nats_operation("MSG i 1 32\r\n{\"error\":{\"description\":\"full\"}}\r\n");
   EXPECT_EQ(rejected.kind, Kind::rejected);
-  EXPECT_EQ(rejected.text, "full");
+  EXPECT_EQ(rejected.text, "JetStream error");
   EXPECT_EQ(nats_operation("INFO {\"tls_required\":true}\r\n").kind, Kind::tls_required);
 }
 

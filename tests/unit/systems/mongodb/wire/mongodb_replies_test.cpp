@@ -83,7 +83,9 @@ TEST_F(MongodbReplies, ShardMapByReplicaSet) {
 
 TEST_F(MongodbReplies, ErrorsWithAndWithoutACode) {
   EXPECT_EQ(read_error(recorded("8.3-unauthorized"))->code, Code::unauthorized);
-  EXPECT_EQ(read_error(built(Builder().number("ok", 0).text("errmsg", "no\nway")))->message, "no way");
+  EXPECT_EQ(
+      read_error(built(Builder().number("ok", 0).number("code", 18).text("errmsg", "no\nway")))->message,
+      "no way (code 18)");
   EXPECT_TRUE(read_error(built(Builder())));
   EXPECT_FALSE(read_error(recorded("8.3-status")));
 }
