@@ -39,13 +39,13 @@ std::string explain_missing_status(const EtcdAnswer& answer, bool knows_alarms) 
 Error explain_silence(const EtcdAnswer& answer) {
   const auto& vars = answer.vars.error;
   const auto& status = answer.status.error;
-  // gRPC sends an HTTP/2 frame and closes the connection on HTTP/1.
-  const bool greeted = vars && vars->code() == codes::kNotHttp;
-  if (greeted && !answer.status.replied) {
+  // gRPC sends an HTTP/2 frame and closes the connection on HTTP/1. With TLS, etcd 3.6 only closes it.
+  const bool is_closed = vars && vars->code() == codes::kEndOfStream && vars->step() != ErrorStep::tls;
+  if ((is_closed || (vars && vars->code() == codes::kNotHttp)) && !answer.status.replied) {
     return vars->reworded(
         fmt::format("/debug/vars: {}; if this port serves only gRPC, use the port from "
-                    "--listen-client-http-urls; for k3s and "
-                    "RKE2, set the etcd-arg listen-client-http-urls=https://0.0.0.0:2382, and use port 2382",
+                    "--listen-client-http-urls; for k3s and RKE2, forward another port to 127.0.0.1:2382, as "
+                    "the etcd page of the manual describes",
                     vars->message()));
   }
   if (vars && !status) return vars->within("/debug/vars");
