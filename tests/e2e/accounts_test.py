@@ -61,7 +61,7 @@ class Accounts(Pasting):
         self.variables["ETCDCTL_USER"] = "root:lab-root"
         self.paste("etcd-locks")
         full = self.until(lambda one: not one.warned(""), "no warning")
-        self.assertEqual((full.labels("lock_holder", "holder"), full.values("lock_canary_up")), ({"job-1"}, [1]))
+        self.assertEqual((full.labels("lock_holder", "holder"), full.values("lock_canary_up")), ({"sha256:026ab639"}, [1]))
 
     def test_redis_cluster(self):
         nodes = [f"{node['address']}:{node['port']}" for node in self.up("redis-cluster", "--replicas", "0").values()]
@@ -127,6 +127,8 @@ class Accounts(Pasting):
                           "REDISCLI_AUTH": "lab-redis"}
         self.assertEqual(self.paste("redis").split(), ["OK", "OK"])
         self.assertEqual(self.paste("sentinel").split(), ["OK"])
+        dry_run = f"redis-cli -h {nodes['redis-1']['address']} ACL DRYRUN quorumwatch CONFIG GET requirepass"
+        self.assertIn("no permissions", self.shell(dry_run))
         self.configure("redis", {"10.0.1.1:6379": address["redis-1"], "10.0.1.2:6379": address["redis-2"],
                                  "10.0.1.1:26379, 10.0.1.2:26379, 10.0.1.3:26379": address["sentinel-1"]})
         full = self.all_answered()
@@ -165,8 +167,6 @@ class Accounts(Pasting):
             file.write("  sentinel_master: mymaster\n")
         self.assertEqual(less("sentinel|masters", "SENTINELS").reasons, "")
         self.assertIn("NOPERM", less("sentinel|master", "SENTINELS").reasons)
-        self.assertEqual(self.paste("redis-settings").split(), ["OK", "OK"])
-        self.all_answered()
 
     def test_postgres(self):
         nodes = self.up("postgres", "--standbys", "1", "--password", "lab-postgres")
@@ -190,27 +190,27 @@ class Accounts(Pasting):
         self.configure("postgres", {f"10.0.2.{i}:5432": f"{node['address']}:5432" for i, node in ((1, first), (2, second))})
         full = self.until(lambda one: one.success and not one.reasons and one.values("replication_link_up") == [1], "the standby's link")
         self.assertEqual(full.values("leaders"), [1])
-        self.assertEqual(full.values("postgres_hidden"), [])
+        self.assertEqual(full.warned("GRANT"), set())
         self.shell("psql -c 'REVOKE pg_monitor FROM quorumwatch'")
-        less = self.until(lambda one: len(one.values("postgres_hidden")) == 2, "both servers to hide something")
-        self.assertEqual(less.labels("postgres_hidden", "part"), {"receiver", "senders"})
+        less = self.until(lambda one: len(one.warned("GRANT pg_monitor")) == 2, "both servers to hide something")
+        self.assertEqual(less.labels("target_incomplete", "reason"), {"permission"})
         self.assertEqual(less.reasons, "")
         self.shell("psql -c 'GRANT pg_monitor TO quorumwatch'")
-        self.until(lambda one: not one.values("postgres_hidden"), "nothing to be hidden")
+        self.until(lambda one: not one.warned("GRANT"), "nothing to be hidden")
 
         self.shell(f"psql -h {second['address']} -c 'SELECT pg_promote()'")
-        less = self.until(lambda one: "history" in one.labels("postgres_hidden", "part") and one.values("split_brain", kind="unfenced") == [1],
+        less = self.until(lambda one: one.warned("REPLICATION") and one.values("split_brain", kind="unfenced") == [1],
                           "two primaries, and the fork to be hidden")
         self.assertEqual(less.values("split_brain_diverged_bytes"), [])
         for node in (first, second):
             self.variables["PGHOST"] = node["address"]
             self.paste("postgres-history")
-        self.assertIn("history", self.once().labels("postgres_hidden", "part"), "pg_hba.conf does not admit it yet")
+        self.assertTrue(self.once().warned("REPLICATION"), "pg_hba.conf does not admit it yet")
         admit("postgres-history")
         # Each of both lines is needed, the other is kept.
         with open(os.path.join(second["data"], "pg_hba.conf"), encoding="utf-8") as file:
             self.assertEqual(len(re.findall(" quorumwatch ", file.read())), 2)
-        self.until(lambda one: not one.values("postgres_hidden") and len(one.values("split_brain_diverged_bytes")) == 1, "the fork")
+        self.until(lambda one: not one.warned("REPLICATION") and len(one.values("split_brain_diverged_bytes")) == 1, "the fork")
 
     def kafka(self, nodes):
         """A cluster that allows nothing to whom it does not know."""
@@ -252,15 +252,13 @@ class Accounts(Pasting):
         self.shell(topics)
         full = self.until(lambda one: one.values("consumer_lag_messages") == [19] and one.retentions() == [3600], "lag and retention")
         self.assertEqual(full.reasons, "")
-        self.assertEqual(len(full.followed()), 2, "the controllers that do not lead follow the one that does")
+        self.assertFalse(full.followed(), "only ClusterAction shows whom a controller follows")
+        self.assertEqual(full.values("quorum_failures_tolerated"), [1], "the leader reports its voters")
         remove = commands(BLOCKS["sh kafka"].replace(" --add ", " --remove --force "))
         self.shell(remove[1].replace("--operation Describe ", ""))
         self.until(lambda one: one.values("consumer_lag_messages") == [19] and not one.retentions(), "no retention")
-        self.shell(remove[3].replace("--operation Describe ", ""))
-        one = self.until(lambda one: not one.followed(), "nobody to be followed")
-        self.assertEqual(one.values("quorum_failures_tolerated"), [1], "the leader tells from whom it hears")
         self.shell(remove[2])
-        self.shell(remove[3].replace(" --operation ClusterAction", ""))
+        self.shell(remove[3])
         self.until(lambda one: not one.values("consumer_lag_messages"), "no group to be seen")
 
     def test_kafka_canary(self):

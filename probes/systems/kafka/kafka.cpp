@@ -748,8 +748,8 @@ const ProbeKind kKafka{
         "Describe on the "
         "cluster, topics and groups; DescribeConfigs on topics adds retention and min.insync.replicas). "
         "Fetch, if it is unclear whether the remaining offsets contain a message (optional ACL: Read on "
-        "topics). Controllers: DescribeQuorum and an empty Fetch (ACL: Describe and ClusterAction on the "
-        "cluster).",
+        "topics). Controllers: DescribeQuorum (ACL: Describe on the cluster), and an empty Fetch, which may "
+        "be denied.",
     .metrics = families(),
     .read = &read,
     .threads_ended = &wait_for_kafka_canaries,

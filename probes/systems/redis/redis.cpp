@@ -361,6 +361,8 @@ Task<RedisResponse> RedisProbe::add_settings(Server& server, Task<RedisResponse>
   if (!question.risks) co_return response;
   if (auto* const node = std::get_if<RedisNodeState>(&response)) {
     co_await server.settings.query(server.connection, question, *node, deadline);
+    if (!node->min_replicas) node->min_replicas = options_.min_replicas_to_write;
+    if (!node->saves) node->saves = options_.saves_snapshots;
     if (options_.has_sentinels)
       co_await server.settings.check_commands(server.connection, question, *node, deadline);
   }
@@ -592,8 +594,8 @@ const ProbeKind kRedis{
         "Redis Cluster (+cluster|info +cluster|nodes). TYPE, PTTL and GET or HKEYS for each lock. XINFO, "
         "XPENDING and XRANGE for each stream. LLEN and LINDEX for each list. SELECT for keys outside "
         "database 0. The write check sends SET over a second connection (+set on its keys). "
-        "Optionally, for ok-to-stop: SENTINEL REPLICAS, and CONFIG GET of save and min-replicas-to-write "
-        "(+config|get).",
+        "Optionally, for ok-to-stop: SENTINEL REPLICAS, and CONFIG GET of save and min-replicas-to-write if "
+        "the account already has full access.",
     .metrics = redis_families(),
     .read = &read,
     .runbook_variables = add_redis_variables,

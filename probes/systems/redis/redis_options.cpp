@@ -5,7 +5,6 @@
 #include "daemon/core/base/ascii.hpp"
 #include "probes/common/connections/members.hpp"
 #include "probes/common/members/clock_profile.hpp"
-#include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 
 namespace qw::probes {
@@ -72,9 +71,10 @@ void declare(config::Fields& fields, RedisOptions& options) {
   fields.optional("sentinel_username", &options.sentinel_username, "The ACL user on the Sentinels.");
   fields.optional("sentinel_password_file", &options.sentinel_password, "The password on the Sentinels.");
   config::watched_tls_fields(fields, options.tls);
-  options.locks = read_lock_options(fields,
-                                    "Lock keys that a leader holds continuously. Each key is a scope, and "
-                                    "its value is shown as the holder.");
+  options.locks =
+      read_lock_options(fields,
+                        "Lock keys that a leader holds continuously. Each key is a scope, and "
+                        "its holder is shown as a short hash of its value, unless that is a member's name.");
   fields.optional("locks_database", &options.locks.database,
                   "Number of the database that holds `locks`. Any other than 0 needs +select.");
   options.streams = read_redis_keys(fields, "streams", "Streams whose consumer groups are monitored.");
@@ -85,8 +85,17 @@ void declare(config::Fields& fields, RedisOptions& options) {
       fields, EventSource::redis,
       "Streams to check for missing, duplicate and out-of-order entries. The first segment of a pointer "
       "names a field of the entry; further segments point into that field's JSON.");
+  fields.optional(
+      "min_replicas_to_write", &options.min_replicas_to_write,
+      "The servers' `min-replicas-to-write`, for `ok-to-stop`. Omit it if the servers do not set it.");
+  fields.check("min_replicas_to_write", options.min_replicas_to_write != 0U,
+               "must be at least 1: omit the key if the servers need no replica");
+  std::string snapshots = "unknown";
+  fields.optional("snapshots", config::Choice{&snapshots, {"unknown", "enabled", "disabled"}},
+                  "Whether the servers' `save` setting has a save point. `ok-to-stop` needs this for a "
+                  "primary without an AOF.");
+  if (snapshots != "unknown") options.saves_snapshots = snapshots == "enabled";
   clock_profile_field(fields, options.clock_profile);
-  unused_read_check_field(fields);
   options.write_check =
       write_check_and_failover_fields(fields, "sending one SET to each master", options.failover_time);
 }

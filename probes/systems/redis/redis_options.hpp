@@ -27,6 +27,9 @@ struct RedisOptions {
   QueueOptions queues;
   std::vector<EventOptions> events;
   bool write_check = false;
+  /// For `ok-to-stop`, if the account may not read these settings.
+  std::optional<std::uint64_t> min_replicas_to_write;
+  std::optional<bool> saves_snapshots;
   Nanoseconds failover_time{};                       ///< 0: not configured
   std::vector<net::HostPort> nodes, sentinel_nodes;  ///< `members` and `sentinels`, read
   bool finds_members = false;                        ///< there may be none yet

@@ -79,7 +79,7 @@ void require_min_replicas(const RedisNodeState& writer, const RedisReplicaSet& s
   minimum.needed = static_cast<unsigned>(minimum.members.size()) + (minimum.trigger.empty() ? 0U : 1U);
   minimum.if_unmet = IfUnmet::unknown;
   minimum.consequence = "min-replicas-to-write is set, but its value cannot be read";
-  minimum.remedy = writer.settings_pending ? "" : "grant +config|get";
+  minimum.remedy = writer.settings_pending ? "" : "set min_replicas_to_write on the target";
   if (std::ranges::count(into, minimum) == 0) into.push_back(minimum);
 }
 
@@ -135,9 +135,10 @@ void require_redis_successor(const RedisReplicaSet& set, bool redundant, std::ve
 /// A primary that returns before the failover keeps its role, and its replicas copy whatever it has loaded.
 Requirement describe_restart_without_aof(const RedisNodeState& primary) {
   if (!primary.saves)
-    return unverified(risk::kPersistence, "the primary has no AOF, and its 'save' setting cannot be read",
-                      primary.settings_pending ? "" : "grant +config|get, if CONFIG is enabled",
-                      primary.member);
+    return unverified(
+        risk::kPersistence, "the primary has no AOF, and its 'save' setting cannot be read",
+        primary.settings_pending ? "" : "check 'save' on the servers, and set snapshots on the target",
+        primary.member);
   if (*primary.saves)
     return {
         .trigger = primary.member,

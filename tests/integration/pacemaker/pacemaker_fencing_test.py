@@ -9,6 +9,9 @@ class PacemakerFencing(PacemakerPair):
     def test_with_fencing_nobody_is_paged(self):
         daemon = self.pair("--fencing")
         daemon.expect_values("q_pacemaker_fencing_ready", 1, 1)
+        readable = self.shell("cibadmin --query --scope resources", [*self.inside[0], *READER])
+        self.assertIn("fence_lab", readable)
+        self.assertNotIn("instance_attributes", readable, "the parameters of a fencing device include its password")
         self.lab("cut", "pacemaker-2")
         daemon.expect_text("the most recently fenced node is pacemaker-2")
         daemon.expect_values('q_leader_claim{scope="vip", member="pacemaker-1"}', 1)

@@ -17,7 +17,6 @@ class Redis(RandomCluster, clusters.Redis):
     """The helpers are Sentinels."""
 
     reconnects, notice_seconds = True, 6
-    accounts = (*redis.Redis.accounts, "redis-settings")
 
     @staticmethod
     def draw(chance):
@@ -43,6 +42,10 @@ class Redis(RandomCluster, clusters.Redis):
             if number >= self.size - self.chosen["priority_0"]:
                 self.command(name, "CONFIG", "SET", "replica-priority", 0)
             self.command(name, "CONFIG", "REWRITE")
+
+    def keys(self):
+        minimum = self.chosen["min_replicas"]
+        return super().keys() | ({"min_replicas_to_write": minimum} if minimum else {})
 
     def sentinel_addresses(self):
         return [self.address(name) for name in self.sentinels]

@@ -70,6 +70,8 @@ class GivenFields final : public config::Fields {
       (**path).value = given.at(0);
     else if (const auto* flag = std::get_if<bool*>(&ref))
       **flag = given.at(0) == "true";
+    else if (const auto* number = std::get_if<std::optional<std::uint64_t>*>(&ref))
+      **number = std::stoull(given.at(0));
     else if (const auto* duration = std::get_if<Nanoseconds*>(&ref))
       **duration = parse_duration(given.at(0)).value();
   }

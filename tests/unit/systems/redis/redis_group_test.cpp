@@ -444,7 +444,7 @@ TEST_F(RedisRequirements, ACandidateNeedsAPriorityAndMustBeVisibleToTheSentinels
 
 TEST_F(RedisRequirements, ThePromotionUsesUpOneOfTheRequiredReplicas) {
   data_node(1).info.good_replicas = 0;
-  EXPECT_THAT(stop({primary_}), testing::MatchesRegex("unknown: .*config.get"));
+  EXPECT_THAT(stop({primary_}), testing::MatchesRegex("unknown: .*set min_replicas_to_write on the target"));
   data_node(1).min_replicas = 1;
   EXPECT_THAT(stop({primary_}), testing::StartsWith("yes"));
   EXPECT_THAT(stop({primary_, "c:1"}), testing::StartsWith("no: writes would fail"));

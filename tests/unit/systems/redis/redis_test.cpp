@@ -892,6 +892,21 @@ TEST_F(RedisProbe, RepeatsADeniedConfigGetOnlyOnceForEachStopRequest) {
   }
 }
 
+TEST_F(RedisProbe, TheTargetStatesMinReplicasIfConfigGetIsDenied) {
+  auto script = node(master_info("min_slaves_good_slaves:1\r\n"));
+  script.replies["CONFIG GET min-replicas-to-write"] = "-NOPERM no\r\n";
+  const auto address = serve(script).address();
+  Question question;
+  question.risks = true;
+  const auto remedy = testing::Field(&Requirement::remedy, "set min_replicas_to_write on the target");
+  EXPECT_THAT(ask(*make({{"members", {address}}}), 5s, question).requirements, testing::Contains(remedy));
+
+  const auto stated = make({{"members", {address}}, {"min_replicas_to_write", {"2"}}});
+  const auto requirements = ask(*stated, 5s, question).requirements;
+  EXPECT_THAT(requirements, testing::Not(testing::Contains(remedy)));
+  EXPECT_THAT(requirements, testing::Contains(testing::Field(&Requirement::needed, 2U)));
+}
+
 TEST_F(RedisProbe, AManagedServiceKeepsItsFailoverTimeWhileItIsUnreachable) {
   auto& server = serve(node(master_info()));
   const auto probe = make({{"members", {server.address()}}});
