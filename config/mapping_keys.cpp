@@ -88,12 +88,16 @@ void MappingKeys::finish(Problems& problems, std::string_view path) const {
                    fmt::format("a space is missing after {}", quote(entry->key.substr(0, colon + 1))));
       continue;
     }
-    problems.add(entry->place, path,
-                 fmt::format("unknown key {}; {}", quote(entry->key), suggest_fix(entry->key)));
+    const auto fix = entry->key == "failover_time" && path.ends_with(".write_check")
+                         ? "move it out of 'write_check', to the target itself"
+                         : suggest_fix(entry->key);
+    problems.add(entry->place, path, fmt::format("unknown key {}; {}", quote(entry->key), fix));
   }
 }
 
 std::string MappingKeys::suggest_fix(std::string_view key) const {
+  if (key == "read_check" && std::ranges::count(known_, "system") > 0)
+    return "this system has no read check, so remove the key";
   const auto of_file = std::string(key) + "_file";
   if (std::ranges::find(known_, of_file) != known_.end())
     return fmt::format("'{}' takes the path of a file that contains the value", of_file);

@@ -21,17 +21,8 @@ void add_side_variables(RunbookVariables& variables, std::string_view prefix, Pr
                 has_both ? print(variables.address_of(sides.front().member, 0)) : "");
   variables.add(fmt::format("{}_SIDE_B", prefix),
                 has_both ? print(variables.address_of(sides.back().member, 0)) : "");
-
-  // No runbook reads the aliases NEW and OLD, but users' own commands may.
-  const auto add_with_alias = [&](std::string_view side, std::string_view alias, const std::string& value) {
-    const auto name = fmt::format("{}_{}", prefix, side);
-    if (!variables.uses(name)) return;
-    variables.add(name, value);
-    variables.add_code(value.empty() ? fmt::format("unset {}_{}", prefix, alias)
-                                     : fmt::format(R"(export {}_{}="${}")", prefix, alias, name));
-  };
-  add_with_alias("KEEP", "NEW", print(variables.side_to_keep()));
-  add_with_alias("DISCARD", "OLD", print(variables.side_to_discard()));
+  variables.add(fmt::format("{}_KEEP", prefix), print(variables.side_to_keep()));
+  variables.add(fmt::format("{}_DISCARD", prefix), print(variables.side_to_discard()));
 }
 
 }  // namespace qw::probes

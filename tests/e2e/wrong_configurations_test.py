@@ -25,6 +25,8 @@ WRONG = [
     ("targets:\n  - {system: redsi, name: a, members: [b]}\n", 2, "redis"),
     ("targets:\n  - {sytem: redis, name: a, members: [b]}\n", 2, "did you mean 'system'?"),
     (f"targets:\n{TARGET}, intervall: 5s}}\n", 2, "did you mean 'interval'?"),
+    (f"targets:\n{TARGET}, read_check: false}}\n", 2, "this system has no read check, so remove the key"),
+    (f"targets:\n{TARGET}, write_check: {{failover_time: 9s}}}}\n", 2, "move it out of 'write_check', to the target"),
     (f"targets:\n{TARGET}, nonsense: 5s}}\n", 2, "valid keys: "),
     (
         "targets:\n  - system: redis\n    name: a\n    members:[b]\n    interval: 1s\n",

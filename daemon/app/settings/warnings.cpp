@@ -91,9 +91,6 @@ class SettingChecker {
     if (common.one_node && config_->placement.peers.empty())
       target["placement"].warn(
           "has no effect without placement.peers, so every daemon probes the target; list the daemons there");
-    if (ignores_read_check(common.system) && is_enabled(target["read_check"]))
-      target["read_check"].warn(
-          fmt::format("has no effect, because the system {} has no read check; remove it", common.system));
   }
 
   /// An application has lag only if the target selects it.
@@ -107,13 +104,6 @@ class SettingChecker {
     for (const auto* key : {"consumer_lag", "consumer_lag_critical"})
       require("backlog", target["thresholds"][key]);
     require("backlog", target["consumers"]);
-  }
-
-  static bool is_enabled(const Setting& flag) {
-    bool value = false;
-    config::Reading reading("");
-    if (flag) config::read_value(reading, *flag.node(), flag.path(), &value);
-    return value;
   }
 
   void check_members(const Setting& members, const config::TargetCommon& common) {
@@ -167,13 +157,6 @@ std::vector<config::Problem> setting_warnings(const config::Config& config,
                                        kMaxSettingWarnings)});
   }
   return out;
-}
-
-/// A unit test compares the list with the reference of each system.
-bool ignores_read_check(std::string_view system) {
-  constexpr std::string_view kSystems[] = {"cassandra", "kafka", "mongodb",  "nats",
-                                           "rabbitmq",  "redis", "zookeeper"};
-  return std::ranges::count(kSystems, system) > 0;
 }
 
 }  // namespace qw

@@ -12,7 +12,4 @@ namespace qw {
 std::vector<config::Problem> setting_warnings(const config::Config& config,
                                               const std::vector<rules::RuleGroup>& rules);
 
-/// Whether the system accepts the key `read_check` and does nothing with it.
-bool ignores_read_check(std::string_view system);
-
 }  // namespace qw

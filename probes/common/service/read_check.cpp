@@ -19,11 +19,6 @@ bool read_check_field(config::Fields& fields, std::string_view request) {
   return enabled;
 }
 
-void unused_read_check_field(config::Fields& fields) {
-  bool enabled = true;
-  fields.optional("read_check", &enabled, "Has no effect, because this system has no read check.");
-}
-
 Task<ServiceResult> ReadCheck::read_from(Member member, const Read& read, SteadyTime deadline) {
   const auto sent = clock_->steady();
   auto result = co_await read(member.name, deadline);

@@ -12,8 +12,6 @@ namespace qw::probes {
 
 /// Declares `read_check`. `request` completes the sentence "Checks that each member serves ...".
 bool read_check_field(config::Fields& fields, std::string_view request);
-/// Accepts `read_check` for a system that has no such check.
-void unused_read_check_field(config::Fields& fields);
 
 /// Reads on the clients' path from each member: every 15 s, and in every round while a read fails.
 class ReadCheck {

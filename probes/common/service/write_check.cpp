@@ -25,9 +25,7 @@ bool write_check_and_failover_fields(config::Fields& fields, std::string_view wr
   fields.optional("failover_time", &failover_time,
                   "How long your failover manager takes to replace a primary. Use 1s if there is none. With "
                   "0, the daemon estimates the time.");
-  return write_check_field(fields, write, [&failover_time](config::Fields& inner) {
-    inner.optional("failover_time", &failover_time, "An alias of the target's `failover_time`.");
-  });
+  return write_check_field(fields, write);
 }
 
 class WriteCheck::State {

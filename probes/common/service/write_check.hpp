@@ -16,7 +16,7 @@ namespace qw::probes {
 bool write_check_field(config::Fields& fields, std::string_view write,
                        const std::function<void(config::Fields&)>& keys = {});
 
-/// As write_check_field(), and declares `failover_time`, which is also accepted as a key of `write_check`.
+/// As write_check_field(), and declares the target's `failover_time`.
 bool write_check_and_failover_fields(config::Fields& fields, std::string_view write,
                                      Nanoseconds& failover_time);
 

@@ -23,10 +23,6 @@ bool may_be_running(const Unanswered& member) {
   return member.error.kind() != ErrorKind::refused;
 }
 
-bool reports_partition(const ClusterView& view) {
-  return std::ranges::count(view.peers, PeerState::partitioned, &PeerView::state) > 0;
-}
-
 /// Group Replication's primary keeps its role in a minority, but knows that it cannot commit.
 bool has_lost_its_group(const LeadershipClaim& claim, const Facts& facts) {
   return claim.claim == Claim::leader && facts.traits.fencing == Fencing::fenced &&

@@ -9,7 +9,6 @@
 #include "probes/common/members/member_metrics.hpp"
 #include "probes/common/members/same_server.hpp"
 #include "probes/common/service/connection_check.hpp"
-#include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/systems/cassandra/cassandra_gaps.hpp"
 #include "probes/systems/cassandra/cassandra_ring.hpp"
@@ -176,7 +175,6 @@ ProbeMaker read_cassandra(config::Fields& fields) {
   if (writes) options.table = table;
 
   clock_profile_field(fields, options.clock_profile);
-  unused_read_check_field(fields);
   options.write_check =
       write_check_field(fields, "replacing the row in `quorumwatch.write_check` at LOCAL_QUORUM");
 

@@ -508,9 +508,9 @@ ProbeMaker read(config::Fields& fields) {
 }
 
 constexpr const MetricFamily* kFamilies[]{
-    &kGossipMembers,         &signals::kGossipDisputed, &kMembersUnseen,   &kLockCanaryAttempts,
-    &kLockCanaryFailures,    &kLockCanarySeconds,       &kLockCanaryUp,    &kLockUnreadable,
-    &kQuorumExpectedMembers, &kListingInterval,         &kListingDuration, &kMembersDown};
+    &kGossipMembers,     &kMembersUnseen,   &kLockCanaryAttempts, &kLockCanaryFailures,
+    &kLockCanarySeconds, &kLockCanaryUp,    &kLockUnreadable,     &kQuorumExpectedMembers,
+    &kListingInterval,   &kListingDuration, &kMembersDown};
 
 constexpr KnownProgram kConsulPrograms[] = {
     {.program = "consul",

@@ -6,7 +6,6 @@
 
 #include "probes/common/connections/members.hpp"
 #include "probes/common/listings/consumer_options.hpp"
-#include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 
 namespace qw::probes {
@@ -36,7 +35,6 @@ void canary_fields(Fields& fields, KafkaOptions& options) {
         inner.check("lost_after", canary.lost_after >= canary.interval,
                     "must not be shorter than 'interval'");
       });
-  unused_read_check_field(fields);
   options.write_check = write_check_field(fields, "reading the results of the `canary`, which it enables,");
   canary.enabled = canary.enabled || options.write_check;
   fields.check(options.write_check ? "write_check" : "canary",

@@ -10,7 +10,6 @@
 #include "daemon/core/base/letters.hpp"
 #include "probes/common/connections/members.hpp"
 #include "probes/common/members/clock_profile.hpp"
-#include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 
 namespace qw::probes {
@@ -88,7 +87,6 @@ MongoOptions read_mongo_options(config::Fields& fields) {
   fields.check("auth_source", !out.account.auth_source.empty() && out.account.auth_source != "$external",
                "expected the name of a database; X.509, LDAP, Kerberos and AWS logins are not supported");
   clock_profile_field(fields, out.clock_profile);
-  unused_read_check_field(fields);
   out.write_check = write_check_field(fields, "appending a no-op to the oplog");
   return out;
 }

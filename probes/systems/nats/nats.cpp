@@ -20,7 +20,6 @@
 #include "probes/common/readings.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/connection_check.hpp"
-#include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/systems/nats/nats_alarms.hpp"
 #include "probes/systems/nats/nats_client_port.hpp"
@@ -601,7 +600,6 @@ ProbeMaker read_nats(config::Fields& fields) {
       "Streams to monitor, by name. Use `account/stream` for an account other than the global one.");
   options.queues = read_queue_options(fields);
   clock_profile_field(fields, options.clock_profile);
-  unused_read_check_field(fields);
   options.write_check = read_nats_write_options(fields);
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, options.access);

@@ -36,7 +36,7 @@ struct RabbitmqOptions {
   QueueOptions queues;
   std::string clock_profile = "queues";
   bool write_check = false;
-  std::string write_vhost;
+  std::string write_vhost{wire::kRabbitmqCheckVhost};
 };
 
 struct RabbitmqState {
@@ -370,13 +370,10 @@ ProbeMaker read_rabbitmq(config::Fields& fields) {
       fields, "queues", "Queues to monitor, by name. Use `vhost/queue` for a virtual host other than `/`.");
   options.queues = read_queue_options(fields, rabbitmq_parked_names());
   clock_profile_field(fields, options.clock_profile);
-  unused_read_check_field(fields);
   options.write_check =
       write_check_field(fields, "publishing a persistent message to the exchange `quorumwatch.write_check`",
                         [&options](config::Fields& inner) {
-                          inner.optional("vhost", &options.write_vhost,
-                                         "The virtual host of the exchange. The default is `quorumwatch`, or "
-                                         "`/` if the check's queue exists only there.");
+                          inner.optional("vhost", &options.write_vhost, "The virtual host of the exchange.");
                         });
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     const auto token = HttpMember::Token::basic(options.login.username, options.login.password.value);

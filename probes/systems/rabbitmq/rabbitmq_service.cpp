@@ -42,11 +42,6 @@ Task<CheckResult> check_rabbitmq_vhosts(HttpMember* node, SteadyTime deadline) {
   co_return CheckResult::refused("stopped virtual hosts refuse all clients: " + name_some(*stopped));
 }
 
-RabbitmqCheckQueue::RabbitmqCheckQueue(std::string vhost)
-    : candidates_(vhost.empty() ? std::vector<std::string>{std::string(wire::kRabbitmqCheckVhost), "/"}
-                                : std::vector{std::move(vhost)}),
-      vhost_(candidates_.front()) {}
-
 Task<void> RabbitmqCheckQueue::inspect(HttpMember* node, std::vector<wire::RabbitmqNode> nodes,
                                        SteadyTime now, SteadyTime deadline) {
   lacks_replicas_ =
@@ -56,34 +51,23 @@ Task<void> RabbitmqCheckQueue::inspect(HttpMember* node, std::vector<wire::Rabbi
           [this](const auto& peer) { return !peer.running && std::ranges::count(replicas_, peer.name) > 0; });
   if (now < next_inspection_) co_return;
 
-  for (const auto& vhost : candidates_) {
-    const auto path = fmt::format("/api/queues/{}/{}?columns={}", net::encode_part(vhost),
-                                  wire::kRabbitmqWriteCheck, wire::kRabbitmqColumns);
-    const auto queue = co_await node->get(path, &wire::parse_rabbitmq_queue, deadline);
-    const auto status = queue ? 200U : codes::http_status(queue.error()).value_or(0U);
-    if (status == 404) continue;
-    // Only in an application's virtual host can a new policy do harm at any time.
-    if (!queue || vhost == wire::kRabbitmqCheckVhost) next_inspection_ = now + kCheckQueueInterval;
-    // The login is valid, but the user has no permissions on this virtual host.
-    if (status == 401) {
-      node->cancel_backoff();
-      continue;
-    }
+  const auto path = fmt::format("/api/queues/{}/{}?columns={}", net::encode_part(vhost_),
+                                wire::kRabbitmqWriteCheck, wire::kRabbitmqColumns);
+  const auto queue = co_await node->get(path, &wire::parse_rabbitmq_queue, deadline);
+  const auto status = queue ? 200U : codes::http_status(queue.error()).value_or(0U);
+  // The login is valid, but the user has no permissions on this virtual host.
+  if (status == 401) node->cancel_backoff();
+  if (status == 401 || status == 404) obstacle_.reset();
+  // Only in an application's virtual host can a new policy do harm at any time.
+  if (status != 404 && (!queue || vhost_ == wire::kRabbitmqCheckVhost))
+    next_inspection_ = now + kCheckQueueInterval;
+  if (!queue) co_return;
 
-    // A queue without a leader can block the request, but a missing queue does not.
-    if (!queue) {
-      if (replicas_.empty()) vhost_ = vhost;
-      co_return;
-    }
-    const auto& placement = *queue->value.placement;
-    replicas_ = placement.members.empty() ? std::vector{placement.node} : placement.members;
-    // The policy is reported with the statistics, which a restarted queue does not have yet.
-    auto obstacle = find_publish_obstacle(queue->value);
-    if (obstacle || queue->value.messages || vhost != vhost_) obstacle_ = std::move(obstacle);
-    vhost_ = vhost;
-    co_return;
-  }
-  obstacle_.reset();
+  const auto& placement = *queue->value.placement;
+  replicas_ = placement.members.empty() ? std::vector{placement.node} : placement.members;
+  // The policy is reported with the statistics, which a restarted queue does not have yet.
+  auto obstacle = find_publish_obstacle(queue->value);
+  if (obstacle || queue->value.messages) obstacle_ = std::move(obstacle);
 }
 
 Task<CheckResult> RabbitmqCheckQueue::publish(std::shared_ptr<RabbitmqCheckQueue> self,

@@ -12,11 +12,10 @@ namespace qw::probes {
 /// Returns a refusal if a virtual host is stopped on the node.
 Task<CheckResult> check_rabbitmq_vhosts(HttpMember* node, SteadyTime deadline);
 
-/// The write check's queue: where it is, and whether its settings are safe.
+/// The write check's queue: whether its settings are safe, and whether it confirms a message.
 class RabbitmqCheckQueue {
  public:
-  /// If `vhost` is empty, the queue is looked up in the check's own virtual host, and then in "/".
-  explicit RabbitmqCheckQueue(std::string vhost);
+  explicit RabbitmqCheckQueue(std::string vhost) : vhost_(std::move(vhost)) {}
 
   /// Keeps the previous findings if the node does not respond. `nodes` is that node's view of the cluster.
   Task<void> inspect(HttpMember* node, std::vector<wire::RabbitmqNode> nodes, SteadyTime now,
@@ -31,7 +30,6 @@ class RabbitmqCheckQueue {
  private:
   CheckResult result_of(const HttpMember& node, const Result<net::HttpReply>& reply) const;
 
-  std::vector<std::string> candidates_;
   std::string vhost_;
   SteadyTime next_inspection_;
   std::optional<CheckResult> obstacle_;

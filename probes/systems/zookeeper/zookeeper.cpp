@@ -13,7 +13,6 @@
 #include "probes/common/members/optional_part.hpp"
 #include "probes/common/members/quorums.hpp"
 #include "probes/common/runbook_variables.hpp"
-#include "probes/common/service/read_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/systems/zookeeper/wire/zookeeper_words.hpp"
 #include "probes/systems/zookeeper/zookeeper_quorum.hpp"
@@ -344,7 +343,6 @@ ProbeMaker read(config::Fields& fields) {
       "The servers' tickTime multiplied by their syncLimit, if the `conf` command is not allowed. "
       "If the value is unknown, quorumwatch_election_timeout_margin_ratio is absent.");
   fields.check("election_timeout", options.election_timeout != Nanoseconds{}, "must be greater than 0");
-  unused_read_check_field(fields);
   options.write_check = write_check_field(
       fields, "committing an update that changes no znode", [&options](config::Fields& inner) {
         inner.optional("path", &options.write_path,

@@ -139,13 +139,13 @@ TEST(ConsulServers, ALockChangesHands47TimesAndGossipParts) {
   EXPECT_EQ(value(round, "quorumwatch_lock_held"), 0);
   EXPECT_EQ(value(round, "quorumwatch_leader_absent_seconds", "scope", "jobs/leader"), 0);
   EXPECT_EQ(value(round, "quorumwatch_gossip_members", "state", "alive"), 9);
-  EXPECT_EQ(value(round, "quorumwatch_gossip_disputed_members"), 0);
+  EXPECT_EQ(value(round, "quorumwatch_members_unseen"), 0);
 
   ASSERT_TRUE(lab.cut(server.name == "consul-1" ? "consul-2" : "consul-1"));
   target.until([&](const Round& now) {
-    return value(now, "quorumwatch_gossip_disputed_members", "member", server.endpoint()) == 1;
+    return value(now, "quorumwatch_members_unseen", "member", server.endpoint()) == 1;
   });
-  expect_alert(target, "QuorumwatchGossipViewsDiffer");
+  expect_alert(target, "QuorumwatchViewsDiffer");
   expect_alert(target, "QuorumwatchViewsDiffer");
 }
 

@@ -164,7 +164,6 @@ class Queues(Watching):
         if not os.environ.get("QW_RABBITMQ_VERSION"):
             self.lab("heal")
             daemon.expect_alert("SplitBrain", "rabbitmq")
-            daemon.expect_alert("MetadataSplit")
         daemon.expect_values(
             'max_over_time(q_split_brain{kind="unfenced"}[1h]) == 1 unless q_split_brain{system="rabbitmq", scope=""}'
         )

@@ -41,31 +41,6 @@ class SettingWarnings : public testing::Test {
   test::TempFolder folder;
 };
 
-TEST_F(SettingWarnings, APageThatIsSwitchedOffMustBeConfirmedAtEveryLevel) {
-  EXPECT_THAT(
-      of_kafka("", "defaults: {thresholds: {replication_lag: 20m}}"),
-      ElementsAre(
-          "defaults.thresholds.replication_lag: 20m is above the inherited replication_lag_critical of "
-          "10m, which switches off the page QuorumwatchReplicationLagLong; set replication_lag_critical here "
-          "to a higher value to keep the page, or to 'never' to confirm"));
-  EXPECT_THAT(
-      of_kafka("thresholds: {consumer_lag: 2m}", "defaults: {thresholds: {consumer_lag_critical: 1m}}"),
-      ElementsAre(HasSubstr("targets[0].thresholds.consumer_lag: 2m is above")));
-  const auto with_entry = [this](const std::string& thresholds) {
-    return of_kafka("thresholds: {consumer_lag_critical: 1m}, consumers: [{match: a, thresholds: {" +
-                    thresholds + "}}]");
-  };
-  EXPECT_THAT(with_entry("consumer_lag: 90s"),
-              ElementsAre(HasSubstr("consumers[0].thresholds.consumer_lag: 1m30s is above")));
-  for (const auto* fine : {"consumer_lag: 1m", "consumer_lag: 90s, consumer_lag_critical: never",
-                           "consumer_lag: 90s, consumer_lag_critical: 5m", "rebalances: 3"})
-    EXPECT_THAT(with_entry(fine), IsEmpty()) << fine;
-  EXPECT_THAT(of_kafka("thresholds: {consumer_lag: 6h}"), IsEmpty()) << "there was no page";
-  EXPECT_THAT(of_kafka("thresholds: {replication_lag: 1h}",
-                       "defaults: {thresholds: {replication_lag_critical: never}}"),
-              IsEmpty());
-}
-
 TEST_F(SettingWarnings, TargetFilesAndTemplatesAreChecked) {
   const auto team = folder.write("team.yml",
                                  "targets:\n- system: postgresql\n  name: db-$(group)\n  username: u\n  "
@@ -118,10 +93,8 @@ TEST_F(SettingWarnings, KeysThatTheSystemDoesNotUse) {
           "system: redis, members: [r], consumers: [{match: a, purpose: work, thresholds: {rebalances: 3}}]"),
       ElementsAre(HasSubstr("the threshold rebalances has no effect")));
   EXPECT_THAT(of_kafka("consumers: [{match: a, purpose: work}]"), testing::IsEmpty());
-  EXPECT_THAT(of_kafka("read_check: yes, consumers: [{match: a, purpose: parked, holds_messages: true}]"),
-              ElementsAre(HasSubstr("no read check"), HasSubstr("purpose: has no effect"),
-                          HasSubstr("holds_messages: has no effect")));
-  EXPECT_THAT(of_kafka("read_check: false"), IsEmpty());
+  EXPECT_THAT(of_kafka("consumers: [{match: a, purpose: parked, holds_messages: true}]"),
+              ElementsAre(HasSubstr("purpose: has no effect"), HasSubstr("holds_messages: has no effect")));
 }
 
 TEST_F(SettingWarnings, KeysThatNeedAnotherKeyOrTarget) {
@@ -182,14 +155,6 @@ TEST_F(SettingWarnings, TheExampleHasNone) {
   const auto inputs = read_inputs(test::source_dir() + "/config/quorumwatch.example.yml", "");
   ASSERT_THAT(inputs.problems, IsEmpty());
   for (const auto& warning : inputs.warnings) ADD_FAILURE() << warning.print();
-}
-
-TEST_F(SettingWarnings, TheSystemsWithoutAReadCheckMatchTheReference) {
-  for (const auto& kind : config_kinds()) {
-    EXPECT_EQ(ignores_read_check(kind.system),
-              config::print_reference(std::span(&kind, 1)).contains("has no read check"))
-        << kind.system;
-  }
 }
 
 TEST(NamePatterns, CoverOnlyWhatTheyCertainlyMatch) {

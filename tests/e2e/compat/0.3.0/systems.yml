@@ -3,9 +3,9 @@ targets:
   - {system: etcd, name: a, members: [a.example], tls: true, read_check: false, write_check: true}
   - {system: consul, name: a, members: [a.example], tls: {ca_file: cert.pem, renew_before: 10d}, write_check: true}
   - {system: kafka, name: a, bootstrap: [a.example], write_check: true}
-  - {system: postgresql, name: a, members: [a.example], username: monitor, write_check: {failover_time: 30s}}
-  - {system: mysql, name: a, members: [a.example], username: monitor, write_check: {failover_time: 30s}}
-  - {system: redis, name: a, sentinels: [a.example], write_check: {failover_time: 30s}}
+  - {system: postgresql, name: a, members: [a.example], username: monitor, write_check: true, failover_time: 30s}
+  - {system: mysql, name: a, members: [a.example], username: monitor, write_check: true, failover_time: 30s}
+  - {system: redis, name: a, sentinels: [a.example], write_check: true, failover_time: 30s}
   - {system: mongodb, name: a, members: [a.example], write_check: true}
   - {system: elasticsearch, name: a, members: [a.example], write_check: true}
   - {system: zookeeper, name: a, members: [a.example], write_check: {path: /monitoring}}

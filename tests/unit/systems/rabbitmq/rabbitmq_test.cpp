@@ -439,14 +439,13 @@ TEST(Rabbitmq, TheWriteCheckNeedsARoutedMessageAndItsQueueIsNotMonitored) {
   EXPECT_THAT(single.warnings(), HasSubstr("no queue is bound"));
 }
 
-TEST(Rabbitmq, AQueueInTheDefaultVirtualHostIsUsedUntilItDeadLetters) {
+TEST(Rabbitmq, AQueueInASharedVirtualHostIsUsedUntilItDeadLetters) {
   const std::string lookup = "GET /api/queues/%2F/quorumwatch.write_check";
   const std::string queue = R"({"name":"quorumwatch.write_check","vhost":"/","type":"quorum","messages":1)";
   auto node = broker("");
-  node["GET /api/queues/quorumwatch/quorumwatch.write_check"] = http("{}", "404 Not Found");
   node[lookup] = http(queue + "}");
   node["POST /api/exchanges/%2F/quorumwatch.write_check/publish HTTP/1.1"] = http(R"({"routed":true})");
-  TextCluster cluster(kRabbitmq, {node}, "username: u, write_check: true");
+  TextCluster cluster(kRabbitmq, {node}, "username: u, write_check: {vhost: /}");
   EXPECT_EQ(cluster.value("quorumwatch_service_up", "operation", "write"), 1);
 
   cluster.member(0)[lookup] =
