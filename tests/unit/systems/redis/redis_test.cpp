@@ -898,13 +898,13 @@ TEST_F(RedisProbe, TheTargetStatesMinReplicasIfConfigGetIsDenied) {
   const auto address = serve(script).address();
   Question question;
   question.risks = true;
-  const auto remedy = testing::Field(&Requirement::remedy, "set min_replicas_to_write on the target");
-  EXPECT_THAT(ask(*make({{"members", {address}}}), 5s, question).requirements, testing::Contains(remedy));
+  const auto remedy = ::testing::Field(&Requirement::remedy, "set min_replicas_to_write on the target");
+  EXPECT_THAT(ask(*make({{"members", {address}}}), 5s, question).requirements, ::testing::Contains(remedy));
 
   const auto stated = make({{"members", {address}}, {"min_replicas_to_write", {"2"}}});
   const auto requirements = ask(*stated, 5s, question).requirements;
-  EXPECT_THAT(requirements, testing::Not(testing::Contains(remedy)));
-  EXPECT_THAT(requirements, testing::Contains(testing::Field(&Requirement::needed, 2U)));
+  EXPECT_THAT(requirements, ::testing::Not(::testing::Contains(remedy)));
+  EXPECT_THAT(requirements, ::testing::Contains(::testing::Field(&Requirement::needed, 2U)));
 }
 
 TEST_F(RedisProbe, AManagedServiceKeepsItsFailoverTimeWhileItIsUnreachable) {

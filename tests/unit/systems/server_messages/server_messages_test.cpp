@@ -31,7 +31,7 @@ TEST(ServerMessages, TheBodyOfAnApplicationsErrorIsNeverShown) {
     EXPECT_THAT(
         error_for_reply(kApplication, "GET / HTTP/1.1", http("no order for ann@example.com", status + " No"),
                         "leader: {pointer: /leads}"),
-        testing::AllOf(HasSubstr("HTTP status " + status), Not(HasSubstr("ann@"))));
+        ::testing::AllOf(HasSubstr("HTTP status " + status), Not(HasSubstr("ann@"))));
   }
 }
 
@@ -59,9 +59,9 @@ TEST(ServerMessages, MongodbReportsTheCodeAndItsName) {
   const auto reply = wire::bson::Document::parse(failure.bytes()).value();
   const std::string expected = "DuplicateKey: duplicate key (code 11000)";
   EXPECT_THAT(wire::mongodb::read_error(reply),
-              testing::Optional(testing::Field(&wire::mongodb::CommandError::message, expected)));
+              ::testing::Optional(::testing::Field(&wire::mongodb::CommandError::message, expected)));
   EXPECT_THAT(wire::mongodb::read_write_error(reply),
-              testing::Optional(testing::Field(&wire::mongodb::WriteError::message, expected)));
+              ::testing::Optional(::testing::Field(&wire::mongodb::WriteError::message, expected)));
 }
 
 TEST(ServerMessages, RedisDropsEchoedArguments) {
@@ -92,8 +92,8 @@ TEST(ServerMessages, JetStreamReportsItsErrorCode) {
       R"({"error":{"err_code":10077,"description":"ann@example.com: no space left on device"}})";
   const auto operation =
       wire::read_nats_operation(fmt::format("MSG inbox 1 {}\r\n{}\r\n", reply.size(), reply)).value();
-  EXPECT_THAT(operation, testing::Optional(testing::Field(&wire::NatsOperation::text,
-                                                          "JetStream error 10077: no space left on device")));
+  EXPECT_THAT(operation, ::testing::Optional(::testing::Field(
+                             &wire::NatsOperation::text, "JetStream error 10077: no space left on device")));
 }
 
 TEST(ServerMessages, PacemakerOmitsTheAgentsExitReason) {
