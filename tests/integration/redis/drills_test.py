@@ -154,6 +154,43 @@ class Manual(RedisDrill):
         self.assert_repaired(primary, [stray])
 
 
+class StoppedSentinels(RedisDrill):
+    def test_nothing_advises_starting_the_sentinels_during_a_split_brain(self):
+        """They would demote one primary, and erase its writes."""
+        own_step, deferral = "start it with its existing data", "redis shop has a split brain, so follow the runbook"
+        old, new = self.start(1, 3)
+        for stopped in self.sentinels[:2]:
+            self.lab("kill", stopped)
+        self.daemon.expect_values('ALERTS{alertname="QuorumwatchQuorumLost",alertstate="firing"}', 1)
+        self.first_step("QuorumLost", own_step)
+
+        redis(new, "REPLICAOF", "NO", "ONE")
+        self.write(old)
+        self.write(new)
+        self.daemon.expect_alert("SplitBrain")
+        self.first_step("QuorumLost", deferral)
+
+        def views():
+            health = self.daemon.get("/api/v1/health")
+            paths = [incident["path"] for incident in json.loads(health)["incidents"]]
+            paths += ["/", "/metrics", "/api/v1/alerts", "/target/redis/shop"]
+            status = subprocess.run(
+                [DAEMON, "status"],
+                env={"QUORUMWATCH_URL": self.daemon.url},
+                capture_output=True,
+                text=True,
+                check=False,
+            )
+            self.assertIn("First step:", status.stdout, status.stderr)
+            return {"health": health, "status": status.stdout, **{path: self.daemon.get(path) for path in paths}}
+
+        def harmful():
+            return [name for name, text in views().items() if own_step in " ".join(text.split())]
+
+        until(lambda: not harmful(), PATIENCE, lambda: f"{harmful()} to withdraw the advice")
+        self.assertIn(deferral, self.daemon.get("/metrics"))
+
+
 class WithSentinel(RedisDrill):
     """The Sentinel's timeout is long, so that a busy machine causes no failover."""
 
@@ -210,40 +247,6 @@ class WithSentinel(RedisDrill):
         self.assert_repaired(new, [old], self.saved_rows(), **drills.LOSS)
 
     @deep
-    def test_nothing_advises_starting_the_sentinels_during_a_split_brain(self):
-        """They would demote one primary, and erase its writes."""
-        own_step, deferral = "start it with its existing data", "redis shop has a split brain, so follow the runbook"
-        old, new = self.start(1, 3)
-        for stopped in self.sentinels[:2]:
-            self.lab("kill", stopped)
-        self.first_step("QuorumLost", own_step)
-
-        redis(new, "REPLICAOF", "NO", "ONE")
-        self.write(old)
-        self.write(new)
-        self.daemon.expect_alert("SplitBrain")
-        self.first_step("QuorumLost", deferral)
-
-        def views():
-            health = self.daemon.get("/api/v1/health")
-            paths = [incident["path"] for incident in json.loads(health)["incidents"]]
-            paths += ["/", "/metrics", "/api/v1/alerts", "/target/redis/shop"]
-            status = subprocess.run(
-                [DAEMON, "status"],
-                env={"QUORUMWATCH_URL": self.daemon.url},
-                capture_output=True,
-                text=True,
-                check=False,
-            )
-            self.assertIn("First step:", status.stdout, status.stderr)
-            return {"health": health, "status": status.stdout, **{path: self.daemon.get(path) for path in paths}}
-
-        def harmful():
-            return [name for name, text in views().items() if own_step in " ".join(text.split())]
-
-        until(lambda: not harmful(), PATIENCE, lambda: f"{harmful()} to withdraw the advice")
-        self.assertIn(deferral, self.daemon.get("/metrics"))
-
     def test_split_brain_in_which_the_sentinel_is_overruled(self):
         new, old = self.start_pair()
         self.fail_over(new, old)

@@ -192,7 +192,9 @@ TEST_F(IncidentsInJournal, AStepOfTheClockChangesNoLinkAndJoinsNothing) {
 TEST_F(IncidentsInJournal, AnIncidentOfAnEarlierReleaseKeepsTheIdOfItsCause) {
   begin(0, "member_silent", "a:1");
   diagnose(5, 1, "a");
-  std::erase_if(events.back().evidence, [](const auto& fact) { return fact.first == kFaultEvidence; });
+  std::ranges::find(events.back().evidence, kFaultEvidence, [](const auto& fact) {
+    return fact.first;
+  })->first = "incident";
   EXPECT_EQ(latest().at(0).id, "a");
   EXPECT_EQ(latest().at(0).since, wall(1));
   EXPECT_EQ(details("a").events.size(), 2U);
