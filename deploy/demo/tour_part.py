@@ -33,7 +33,7 @@ STOPS = {
     "cassandra-schema": ("quorumwatch", "cassandra/ring", "differing cluster views and schema versions", "QuorumwatchSchemaDisagreement, 1 min"),
     "opensearch-quorum": ("quorumwatch", "elasticsearch/search", "one node answers, and has no master", "QuorumwatchQuorumLost, 30 s"),
     "link-delay": ("mesh-1", "etcd/stretched", "the round-trip time between two members rises to 40 ms", "QuorumwatchRoundTripSlow, 5 min"),
-    "link-loss": ("mesh-1", "nodes/mesh", "20% packet loss, and its direction", "QuorumwatchPacketLoss, seconds"),
+    "link-loss": ("mesh-1", "nodes/mesh", "20% packet loss, and its direction", "QuorumwatchLinkFault, 90 s"),
     "link-asymmetric": ("mesh-1", "nodes/mesh", "the clock's error bound grows, with no false skew", "QuorumwatchRoundTripSlow, 5 min"),
     "cpu-starved-peer": ("mesh-1", "nodes/mesh", "the peer replies late; round-trip time is unchanged", "QuorumwatchRoundTripSlow, 5 min"),
     "clock-skew": ("quorumwatch", "clocks/time", "an offset of +750 ms, and which clock is the outlier", "QuorumwatchHostClockSkewed, seconds"),
