@@ -24,6 +24,7 @@ class JsonItems {
   /// The rest of the text without whitespace, and with the number of each list in its place.
   /// Errors: protocol, if the text ends inside a list.
   Result<std::string> finish();
+  std::size_t buffered_bytes() const { return rest_.size() + item_.size(); }
 
  private:
   std::size_t copy_string(std::string_view piece, std::size_t at);
@@ -48,6 +49,8 @@ class JsonStream {
 
   virtual Result<void> put(std::string_view piece) = 0;
   virtual Result<T> finish() = 0;
+  /// The text that is kept until it can be parsed.
+  virtual std::size_t buffered_bytes() const = 0;
 
   /// For a reply that is in memory anyway.
   Result<T> read_all(std::string_view text) {
@@ -66,6 +69,7 @@ class JsonListStream final : public JsonStream<T> {
         }) {}
 
   Result<void> put(std::string_view piece) override { return items_.put(piece); }
+  std::size_t buffered_bytes() const override { return items_.buffered_bytes(); }
   Result<T> finish() override {
     const auto rest = items_.finish();
     if (!rest) return std::unexpected(rest.error());

@@ -11,6 +11,7 @@
 #include <csignal>
 #include <filesystem>
 #include <mutex>
+#include "daemon/core/net/reply_memory.hpp"
 #include "daemon/core/net/socket_error.hpp"
 #include "probes/common/connections/descriptor_wait.hpp"
 
@@ -40,6 +41,7 @@ struct LocalConnection {
 Task<Result<std::string>> read_local_response(const ProbeContext& context, int descriptor, IsWhole is_whole,
                                               SteadyTime deadline) {
   constexpr std::size_t kBlock = 64U << 10U, kMaxResponse = 16U << 20U;
+  net::ReplyMemory memory;
   std::string out;
   while (is_whole == nullptr || !is_whole(out)) {
     const auto ready = co_await wait_for_descriptor(
@@ -49,6 +51,8 @@ Task<Result<std::string>> read_local_response(const ProbeContext& context, int d
     if (at > kMaxResponse)
       co_return fail_at(ErrorStep::request,
                         Error(ErrorKind::too_large, "the response is larger than 16 MiB"));
+    const auto granted = co_await memory.grow_to(at + kBlock, deadline);
+    if (!granted) co_return fail_at(ErrorStep::request, granted.error());
     out.resize(at + kBlock);
     const auto got = ::read(descriptor, out.data() + at, kBlock);
     if (got < 0 && errno != EAGAIN) co_return fail_at(ErrorStep::request, net::system_error(errno));

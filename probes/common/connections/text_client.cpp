@@ -1,5 +1,7 @@
 #include "probes/common/connections/text_client.hpp"
 
+#include <fmt/format.h>
+
 #include <array>
 
 #include "daemon/core/base/error_codes.hpp"
@@ -49,8 +51,9 @@ Task<Result<TextClient::Response>> TextClient::exchange(net::Stream& stream, std
     }
     response.text.append(block.data(), *count);
     if (response.text.size() > kMaxBytes)
-      co_return fail_at(ErrorStep::request,
-                        Error(ErrorKind::too_large, "the response exceeds the size limit"));
+      co_return fail_at(
+          ErrorStep::request,
+          Error(ErrorKind::too_large, fmt::format("the response exceeds the limit of {} bytes", kMaxBytes)));
   }
   response.times.received = clock_.steady();
   const auto length = [](const RequestTimes& times) { return times.received - times.sent; };

@@ -125,6 +125,7 @@ class NatsJszStream final : public JsonStream<NatsJetStream> {
                [this](std::size_t list, std::string_view item) { return take(list, item); }) {}
 
   Result<void> put(std::string_view piece) override { return items_.put(piece); }
+  std::size_t buffered_bytes() const override { return items_.buffered_bytes(); }
   Result<NatsJetStream> finish() override;
 
  private:

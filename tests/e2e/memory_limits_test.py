@@ -1,0 +1,273 @@
+#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+"""Small or permitted inputs that expand: the real program refuses them, and stays within the chart's memory limit."""
+
+import concurrent.futures
+import contextlib
+import gzip
+import json
+import os
+import socket
+import socketserver
+import struct
+import subprocess
+import tempfile
+import threading
+import unittest
+import urllib.error
+import urllib.parse
+import urllib.request
+from pathlib import Path
+
+from support.daemon import LocalDaemon
+from support.paths import DAEMON
+from support.waiting import PATIENCE, until
+
+LIMIT_MIB = 256
+# A sanitizer multiplies the memory, so only the errors are checked there.
+IS_SANITIZED = any(
+    name in Path(DAEMON).read_bytes() for name in (b"__asan_init", b"__tsan_init")
+)
+LARGE_LABEL = 'label_replace(%s, "a", "' + "x" * 30_000 + '", "", "")'
+MANY_SERIES = 'max_over_time(count_values("t", vector(time()))[600s:1s])'
+
+
+def nested(step, innermost, levels):
+    for _ in range(levels):
+        innermost = step % innermost
+    return innermost
+
+
+def http_reply(body):
+    return b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % len(body) + body
+
+
+class MemoryLimits(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(
+            self.enterContext(tempfile.TemporaryDirectory(prefix="qw-memory-"))
+        )
+
+    def write(self, name, content):
+        (self.folder / name).write_text(json.dumps(content))
+        return self.folder / name
+
+    def start(self, **config):
+        daemon = LocalDaemon(self.folder, self.write("q.yml", {"targets": []} | config))
+        self.addCleanup(daemon.stop)
+        return daemon
+
+    def check_peak(self, mebibytes, what=""):
+        print(f"{mebibytes:.0f} MiB {what}")
+        if not IS_SANITIZED:
+            self.assertLess(mebibytes, LIMIT_MIB, what)
+
+    def run_command(self, *words):
+        """Its output, after checking its peak memory."""
+        with open(self.folder / "output", "w+b") as output:
+            command = subprocess.Popen([DAEMON, *words], stdout=output, stderr=output)
+            _, command.returncode, usage = os.wait4(command.pid, 0)
+        self.check_peak(usage.ru_maxrss / 1024, words[0])
+        return (self.folder / "output").read_text()
+
+    def members(self, count, respond):
+        """The addresses of servers that call `respond(connection, request)` for each request."""
+
+        class Handler(socketserver.BaseRequestHandler):
+            def handle(self):
+                with contextlib.suppress(OSError):
+                    while request := self.request.recv(65536):
+                        respond(self.request, request)
+
+        addresses = []
+        for _ in range(count):
+            server = self.enterContext(
+                socketserver.ThreadingTCPServer(("127.0.0.1", 0), Handler)
+            )
+            server.daemon_threads = True
+            threading.Thread(
+                target=server.serve_forever, args=(0.01,), daemon=True
+            ).start()
+            self.addCleanup(server.shutdown)
+            addresses.append(f"127.0.0.1:{server.server_address[1]}")
+        return addresses
+
+    def probe_once(self, **target):
+        config = self.write(
+            "q.yml",
+            {"targets": [{"name": "a", "interval": "2m", "timeout": "2m"} | target]},
+        )
+        return self.run_command("once", config, "--output=json")
+
+    def test_queries(self):
+        daemon = self.start()
+
+        def query(text):
+            form = urllib.parse.urlencode({"query": text}).encode()
+            try:
+                with urllib.request.urlopen(
+                    daemon.url + "/api/v1/query", form, timeout=120
+                ) as reply:
+                    return json.load(reply)["status"]
+            except urllib.error.HTTPError as refusal:
+                with refusal:
+                    return json.load(refusal)["error"]
+
+        seed = 'label_replace(vector(1), "a", "xxxxxxxxxx", "", "")'
+        constant = 'max_over_time(count_values("t", vector(time()))[500s:1s] @ 1000)'
+        joined = f'{constant} * on() group_left(v) count_values("v", vector(time()))'
+        wide = 'label_replace(vector(1), "t", "0", "", "")'
+        three_labels = (
+            f'label_join(label_join({LARGE_LABEL % wide}, "b", "", "a"), "c", "", "a")'
+        )
+        for expected, text in (
+            (
+                "limit of 64 KiB",
+                nested(
+                    'label_join(%s, "a", "", "a", "a", "a", "a", "a", "a")', seed, 12
+                ),
+            ),
+            (
+                "limit of 64 KiB",
+                nested('label_replace(%s, "a", "$1$1$1$1$1$1", "a", "(.*)")', seed, 12),
+            ),
+            (
+                "limit of 48 MiB",
+                nested('label_join(%s, "b", "", "a")', LARGE_LABEL % MANY_SERIES, 10),
+            ),
+            (
+                "limit of 48 MiB",
+                f"{MANY_SERIES} * on() group_left(a, b, c) {three_labels}",
+            ),
+            (
+                "limit of 48 MiB",
+                "max_over_time(vector("
+                + nested("time() + (%s)", "1", 40)
+                + ")[11d:1s])",
+            ),
+            (
+                "capturing groups",
+                f'label_replace({LARGE_LABEL % wide}, "b", "$1", "a", "{"(x?)" * 3000}.*")',
+            ),
+            ("too many samples", f"max_over_time(({joined})[600s:1s])"),
+            ("success", " + ".join(["count_over_time(vector(1)[2d:1s])"] * 50)),
+        ):
+            with (
+                self.subTest(text[:60]),
+                concurrent.futures.ThreadPoolExecutor(4) as clients,
+            ):
+                for result in clients.map(query, [text] * 4):
+                    self.assertIn(expected, result)
+                self.check_peak(daemon.take_peak(), expected)
+
+    def test_clients_that_stall(self):
+        daemon = self.start()
+        address = urllib.parse.urlsplit(daemon.url)
+        form = urllib.parse.urlencode({"query": LARGE_LABEL % MANY_SERIES}).encode()
+        for _ in range(16):
+            client = self.enterContext(
+                socket.create_connection((address.hostname, address.port), timeout=120)
+            )
+            client.sendall(
+                b"POST /api/v1/query HTTP/1.1\r\nContent-Length: %d\r\n\r\n" % len(form)
+                + form
+            )
+            self.assertEqual(client.recv(12), b"HTTP/1.1 200")
+        self.check_peak(daemon.take_peak(), "unread responses")
+
+        for _ in range(300):
+            client = self.enterContext(
+                socket.create_connection((address.hostname, address.port))
+            )
+            client.sendall(
+                b"POST /api/v1/query HTTP/1.1\r\nContent-Length: 65000\r\n\r\n"
+                + b"x" * 60_000
+            )
+        until(lambda: daemon.metric("quorumwatch_http_evicted_total") > 0, PATIENCE, "the oldest uploads to be closed")
+        self.assertEqual(daemon.values("vector(1)"), [1])
+
+    def test_a_template(self):
+        text = '{{ $a := "x" }}{{ range 40 }}{{ $a = print $a $a }}{{ end }}'
+        rule = {
+            "alert": "Doubling",
+            "expr": "vector(1)",
+            "annotations": {"summary": text},
+        }
+        rules = self.write(
+            "rules.yml",
+            {"groups": [{"name": "doubling", "interval": "1s", "rules": [rule]}]},
+        )
+        daemon = self.start(rules={"files": [str(rules)]})
+        until(
+            lambda: "larger than 1 MiB" in daemon.get("/api/v1/alerts"),
+            PATIENCE,
+            "the template's error",
+        )
+        self.check_peak(daemon.take_peak())
+
+    def test_json_from_many_members(self):
+        reply = http_reply(b'{"a":[' + b"[0]," * 3_900_000 + b"0]}")
+        members = self.members(20, lambda connection, _: connection.sendall(reply))
+        daemon = self.start(
+            targets=[
+                {"system": "patroni", "name": "a", "members": members, "timeout": "5s"}
+            ]
+        )
+        until(
+            lambda: "limit of 64 MiB" in daemon.get("/api/v1/targets"),
+            PATIENCE,
+            "the limit to be reported",
+        )
+        self.check_peak(daemon.take_peak())
+
+    def test_large_replies_wait_for_each_other(self):
+        reply = http_reply(
+            b'{"role":"replica","state":"running","a":"' + b"x" * 15_000_000 + b'"}'
+        )
+        members = self.members(20, lambda connection, _: connection.sendall(reply))
+        report = self.probe_once(system="patroni", members=members)
+        self.assertEqual(report.count('"claim":"not_leader"'), 20, report[:2000])
+
+    def test_kafka_replies_from_many_brokers(self):
+        padding = bytes(60 << 20)
+
+        def respond(connection, request):
+            api, version, correlation = struct.unpack(">hhi", request[4:12])
+            if api != 18:
+                connection.sendall(struct.pack(">ii", len(padding) + 4, correlation))
+                return connection.sendall(padding)
+            versions = b"".join(struct.pack(">hhhb", key, 0, 9, 0) for key in range(19))
+            body = struct.pack(">ihb", correlation, 0, 20) + versions + bytes(5)
+            self.assertGreaterEqual(version, 3)
+            return connection.sendall(struct.pack(">i", len(body)) + body)
+
+        self.assertIn(
+            "trailing bytes",
+            self.probe_once(system="kafka", bootstrap=self.members(8, respond)),
+        )
+
+    def test_yaml_aliases(self):
+        (self.folder / "q.yml").write_text(
+            f"hosts: {{a: [&x {'x' * 1_000_000}{', *x' * 1000}]}}"
+        )
+        self.assertIn(
+            "aliases expand to more than 16 MiB",
+            self.run_command("check", self.folder / "q.yml"),
+        )
+
+    def test_a_recording(self):
+        lines = [
+            b"quorumwatch-recording 1",
+            b"run",
+            b"round system=kafka target=a",
+            b"group topics=",
+        ]
+        (self.folder / "a.gz").write_bytes(
+            gzip.compress(b"\n".join(lines) + b"," * 30_000_000 + b"\nend\n")
+        )
+        self.assertIn(
+            "limit of 96 MiB", self.run_command("replay", self.folder / "a.gz")
+        )
+
+
+if __name__ == "__main__":
+    unittest.main(verbosity=2)
