@@ -73,7 +73,7 @@ class Causes(unittest.TestCase):
         for host in ("node-1", "node-4"):
             with self.subTest(host=host):
                 recorded = recordings.load("mtu", host, pathlib.Path(ROOT, "tests/replay/two_sites"))
-                output = replay_with({"causes": {"explain": True}, "targets": []}, recorded)
+                output = replay_with({"targets": []}, recorded)
                 self.assertEqual(
                     [(labels["alertname"], labels.get("kind")) for labels in alerts_in(output)],
                     [("QuorumwatchLinkFault", "several_paths")],
@@ -101,18 +101,6 @@ class Causes(unittest.TestCase):
                     replay_with({"targets": []}, cell.load(column, scenario).watched.encode()), r"\n  CAUSE "
                 )
 
-    def test_without_explain_the_symptoms_alert_beside_the_cause(self):
-        output = replay("power-loss", "monitor", causes={})
-        self.assertLessEqual(
-            {"HostUnreachable node-1", "NoLeader orders", "ReplicationLinkDown orders", "QuorumAtRisk control"},
-            set(names_in(output)),
-        )
-        self.assertRegex(output, r"\n  host_unreachable .* Host node-1 is ")
-        self.assertLessEqual(
-            {"LinkFault node-2", "PacketLoss mesh", "HeavyPacketLoss mesh"},
-            set(names_in(replay("lossy-host", "monitor", causes={}))),
-        )
-
     def test_disabling_the_alert_of_a_cause_loses_no_page(self):
         for change in ({"enabled": False}, {"labels": {"severity": "warning"}}, {"for": "1h"}):
             for fault, alert, pages in (
@@ -122,10 +110,8 @@ class Causes(unittest.TestCase):
                 ("clock", "HostClockSkewed", {"ClockSkewed sessions", "ClocksApart ntp"}),
             ):
                 with self.subTest(alert=alert, change=change):
-                    self.assertLessEqual(
-                        pages,
-                        set(names_in(replay(fault, "monitor", rules={"overrides": {"Quorumwatch" + alert: change}}))),
-                    )
+                    overrides = {"HeavyPacketLoss": {"labels": {"severity": "critical"}}, alert: change}
+                    self.assertLessEqual(pages, set(names_in(replay(fault, "monitor", rules={"overrides": overrides}))))
 
     def test_each_affected_team_gets_the_alert(self):
         targets = configuration(recordings.ADDRESS, "monitor")["targets"]
@@ -144,7 +130,7 @@ class CampaignRuns(unittest.TestCase):
     def replay(self, seed, host):
         hosts = {f"node-{number}": [f"10.0.0.{number}"] for number in range(1, 6)}
         return replay_with(
-            {"targets": [], "hosts": hosts, "causes": {"explain": True}},
+            {"targets": [], "hosts": hosts},
             recordings.load(seed, host, pathlib.Path(ROOT, "tests/replay/campaign")),
         )
 

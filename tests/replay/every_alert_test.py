@@ -2,6 +2,7 @@
 """Checks that each shipped alert fires on what a probe reported, and that its text names what was broken. Needs no server.
 
 alerts/NAME.rec.gz is a recording that ends during the fault. Its last round is repeated until the alert's `for:` period has passed.
+alerts/NAME.SYSTEM.rec.gz is a further recording, for a system that reaches the alert in its own way.
 alerts/subjects.yml has what each description must contain, and alerts/exceptions.tsv the alerts without a recording of their own.
 alerts/notifications.md shows the texts. QW_UPDATE_GOLDEN=1 rewrites it."""
 
@@ -35,6 +36,10 @@ NOTIFICATIONS = HERE / "alerts/notifications.md"
 STEP_SECONDS = 15
 # Until a consumer that makes no progress pages.
 STALL_SECONDS = 900
+# A warning waits this long for the alert of its cause.
+WAIT_FOR_CAUSE_SECONDS = 330
+# A page is not folded under a warning, and does not wait for one.
+AS_PAGE = {"labels": {"severity": "critical"}}
 # The journal, the incident view and replay keep this many bytes of an annotation.
 JOURNAL_BYTES = 300
 HEAD = re.compile(r"round (system=\S+ target=\S+) number=(\d+) started=(\d+) at=(\d+)")
@@ -97,6 +102,11 @@ def fires(name, recording, targets=()):
     others = {"Quorumwatch" + other: {"enabled": False} for other in ALERTS if other != name}
     own = {"Quorumwatch" + name: {"for": "0s"}} if name in SETTINGS["without_for"] else {}
     seconds = for_seconds(name) + 60 + (STALL_SECONDS if name in SETTINGS["of_expected_consumers"] else 0)
+    if name in SETTINGS["folded"]:
+        seconds += WAIT_FOR_CAUSE_SECONDS
+        # Without any rule of the verdict, the daemon assumes that Prometheus sends the alert of the cause.
+        del others["QuorumwatchSplitBrain"]
+        own["Quorumwatch" + name] = own.get("Quorumwatch" + name, {}) | AS_PAGE
     return named(name, replayed(continued(recording, seconds), others | own, "5s", "--output=json", targets=targets))
 
 
@@ -122,15 +132,12 @@ def declaration_problem(name, undeclared):
 
 
 @functools.cache
-def replayed_on_several_hosts(fault, host):
+def replayed_on_several_hosts(fault, host, as_page):
     with tempfile.TemporaryDirectory(prefix="qw-replay-") as directory:
         config, file = Path(directory, "quorumwatch.yml"), Path(directory, "recording")
         settings = configuration(recordings.ADDRESS, host, FAULTS[fault].setup)
-        # Without `causes.explain`, the symptoms fire as well as their cause.
-        write_configuration(
-            config,
-            settings | {"causes": {"explain": False}, "rules": settings.get("rules", {}) | replaying.rule_settings({})},
-        )
+        rules = replaying.rule_settings({as_page: AS_PAGE} if as_page else {})
+        write_configuration(config, settings | {"rules": settings.get("rules", {}) | rules})
         file.write_bytes(recordings.load(fault, host))
         return replaying.replay(f"--config.file={config}", "--output=json", file)
 
@@ -157,7 +164,7 @@ def text_problem(name, alerts):
 
 def split_brain_problem():
     """The alert's own recording has two leaders of the same epoch, so their order is unknown there."""
-    alerts = named("SplitBrain", replayed_on_several_hosts("partition", "monitor"))
+    alerts = named("SplitBrain", replayed_on_several_hosts("partition", "monitor", ""))
     sides = alerts[0]["annotations"]["sides"].splitlines() if alerts else []
     old, new = (next((side for side in sides if re.search(rf"\b{age}\b", side)), "") for age in ("old", "new"))
     return (
@@ -177,9 +184,12 @@ def without_first_step():
 
 @functools.cache
 def firings(name):
+    is_folded = name in SETTINGS["folded"]
     if name in SETTINGS["multi_host"]:
-        return named(name, replayed_on_several_hosts(*SETTINGS["multi_host"][name]))
-    return fires(name, gzip.decompress(path(name).read_bytes()).decode()) if path(name).exists() else []
+        alerts = named(name, replayed_on_several_hosts(*SETTINGS["multi_host"][name], name if is_folded else ""))
+    else:
+        alerts = fires(name, gzip.decompress(path(name).read_bytes()).decode()) if path(name).exists() else []
+    return [alert | {"labels": alert["labels"] | {"severity": "warning"}} for alert in alerts] if is_folded else alerts
 
 
 def notifications_problem():
@@ -209,6 +219,11 @@ def problem(name):
         or (name == "SplitBrain" and split_brain_problem())
         or (name in SETTINGS["of_expected_consumers"] and declaration_problem(name, alerts))
     )
+
+
+def further_problem(stem):
+    alerts = fires(stem.partition(".")[0], gzip.decompress(path(stem).read_bytes()).decode())
+    return text_problem(stem, alerts) if alerts else "does not fire on its recording"
 
 
 def excerpts(recording, alert):
@@ -247,10 +262,12 @@ def main():
     parser.add_argument("--add", type=Path, nargs="+", default=[], metavar="RECORDING", help=add.__doc__)
     for file in parser.parse_args().add:
         add(file)
-    listed = set(EXCEPTIONS) | set(SUBJECTS) | {file.name.split(".")[0] for file in HERE.glob("alerts/*.rec.gz")}
+    stems = {file.name.removesuffix(".rec.gz") for file in HERE.glob("alerts/*.rec.gz")}
+    listed = {stem.partition(".")[0] for stem in (*EXCEPTIONS, *SUBJECTS, *stems)}
     problems = {name: text for name in ALERTS if (text := problem(name))} | dict.fromkeys(
         listed - set(ALERTS), "is not a shipped alert"
     )
+    problems |= {stem: text for stem in sorted(stems) if "." in stem and (text := further_problem(stem))}
     problems |= dict.fromkeys(without_first_step(), "has no `first_step` annotation")
     for name, text in problems.items():
         print(f"Quorumwatch{name} {text}")

@@ -17,12 +17,12 @@ from support.multi_host.estate import configuration, write_configuration
 STILL_DOWN_NS = datetime.fromisoformat("2026-12-26T11:14:00Z").timestamp() * 10**9
 
 
-def unsilenced_alerts(explain):
+def unsilenced_alerts():
     """Keeps the host down for another 30 minutes, which is longer than any wait that applies to it."""
     rounds = list(recorded.rounds(recordings.load("power-loss", "monitor").decode()))
     recording = "quorumwatch-recording 1\n" + rounds[0][0]
     recording += "".join(text for _, head, text in rounds if int(head[4]) < STILL_DOWN_NS)
-    settings = {"causes": {"explain": explain}, "rules": replaying.rule_settings({}) | {"interval": "15s"}}
+    settings = {"rules": replaying.rule_settings({}) | {"interval": "15s"}}
     with tempfile.TemporaryDirectory() as directory:
         config, file = Path(directory, "quorumwatch.yml"), Path(directory, "recording")
         write_configuration(config, configuration(recordings.ADDRESS, "monitor") | settings)
@@ -33,12 +33,7 @@ def unsilenced_alerts(explain):
 
 class HostSilence(unittest.TestCase):
     def test_only_the_outage_escapes_the_silence(self):
-        self.assertEqual(unsilenced_alerts(explain=True), [("QuorumwatchNoLeader", "orders")])
-
-    def test_without_explain_the_symptoms_escape_but_not_the_lag_of_the_dead_member(self):
-        alerts = unsilenced_alerts(explain=False)
-        self.assertIn(("QuorumwatchQuorumAtRisk", "control"), alerts)
-        self.assertEqual([name for name, _ in alerts if name.startswith("QuorumwatchReplicationLag")], [])
+        self.assertEqual(unsilenced_alerts(), [("QuorumwatchNoLeader", "orders")])
 
 
 if __name__ == "__main__":

@@ -20,7 +20,7 @@ from support.waiting import PATIENCE, until
 GATEWAY = "10.244.0.1"
 ZONE = "watch.svc.cluster.local"
 MESH = {"system": "nodes", "name": "mesh", "members": [f"_stamp._udp.nodes.{ZONE}"]}
-COMMON = {"causes": {"explain": True}, "rules": {"builtin": True}, "alertmanagers": [f"http://{GATEWAY}:9093"]}
+COMMON = {"alertmanagers": [f"http://{GATEWAY}:9093"]}
 # All daemons share the alert of a dead host, so that one which finds the host late does not repeat the ticket.
 SHARED = {
     "source_labels": ["alertname", "severity"],
@@ -174,7 +174,7 @@ class Fleet(contextlib.ExitStack):
 
     def _start_daemon(self, pod: Pod, config: dict[str, Any]) -> None:
         name = pod.name if pod in self.services["replicas"] else f"node-{pod.node}"
-        alerting = {"external_labels": {"daemon": name}, "group_label": "fault", "relabel": [SHARED]}
+        alerting = {"external_labels": {"daemon": name}, "relabel": [SHARED]}
         file = self._write(f"{pod.name}.yml", json.dumps(COMMON | {"alerting": alerting} | config))
         storage = self.directory / pod.name
         storage.mkdir()

@@ -2,6 +2,8 @@
 thresholds: {consumer_lag: 20s, consumer_lag_critical: 30s, leader_stalled: 10s, replication_lag_critical: 10s, slot_retained_bytes: 20000000}
 # These need a value that keeps growing, which a repeated round does not provide. The rule tests prove their `for:` period.
 without_for: [ConsumerSlow, DeadLettersPileUp, FlowControl, TcpRetransmits]
+# The recordings of these warnings also show a cause, which would fold them. They are replayed as pages, and shown as warnings.
+folded: [ClockOutlier, ClockStepped, HeavyPacketLoss, MemberNotServing, PacketLoss, PartitionWithoutQuorum, RoundTripSlow, ServiceSlow, TcpRetransmits]
 # These page only for a consumer that is expected to run, and otherwise warn. The value is the Kafka target of the recording.
 of_expected_consumers: {ConsumerStalled: lab, ConsumerStopped: lab, MessagesLost: lab, RetentionOvertakes: events}
 # Alerts that are rendered from a recording in ../multi_host: the fault, and the host of the daemon.

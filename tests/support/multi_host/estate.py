@@ -62,7 +62,6 @@ def configuration(address, host, setup=FULL):
     return {
         "targets": targets,
         "hosts": {machine: sorted({address[machine], listed[machine]}) for machine in MACHINES},
-        "causes": {"explain": True},
         "reflector": {"listen": ["0.0.0.0:862"]},
         "rules": {"scrape_labels": {"instance": host}} if host in MACHINES else {},
     }

@@ -191,16 +191,16 @@ TEST_F(EffectiveRules, TheVerdictTakesOverAnOverriddenWait) {
 
 TEST_F(EffectiveRules, ALoweredAlertIsOneRuleAndFoldsLikeAWarning) {
   const auto lowered = read(
-      "rules: {overrides: {LinkFault: {labels: {severity: warning}}, CertificateRefused: {labels: {severity: "
+      "rules: {overrides: {DiskFault: {labels: {severity: warning}}, CertificateRefused: {labels: {severity: "
       "warning}}, ConsumerStalled: {labels: {severity: warning}}}}");
   EXPECT_TRUE(rules::find_duplicate_rules(lowered.rules).empty());
-  EXPECT_THAT(rule(lowered, "QuorumwatchLinkFault")->text,
-              testing::AllOf(HasSubstr("link_failing"), HasSubstr("link_degraded")));
+  EXPECT_THAT(rule(lowered, "QuorumwatchDiskFault")->text,
+              testing::AllOf(HasSubstr("\"leader_disk_fault"), HasSubstr("\"disk_fault")));
   EXPECT_THAT(rule(lowered, "QuorumwatchConsumerStalled")->text,
               testing::AllOf(HasSubstr("consumer_stalled"), HasSubstr("consumer_hung")));
-  for (const auto& annotation : rule(lowered, "QuorumwatchLinkFault")->annotations) {
+  for (const auto& annotation : rule(lowered, "QuorumwatchDiskFault")->annotations) {
     if (annotation.name != "description" && annotation.name != "first_step") continue;
-    EXPECT_THAT(annotation.text.text(), HasSubstr("code=~'link_degraded|link_failing'"));
+    EXPECT_THAT(annotation.text.text(), HasSubstr("code=~'disk_fault|leader_disk_fault'"));
   }
   EXPECT_THAT(rule(lowered, "QuorumwatchCertificateRefused")->text,
               testing::AllOf(HasSubstr("folded:warning"), testing::Not(HasSubstr("folded:critical"))));

@@ -6,20 +6,20 @@ from typing import Any
 Json = dict[str, Any]
 
 BLIND = {"MonitorIsolated", "ProbingBlocked", "NotificationsFail"}
-SPLIT = {"SplitBrain", "SplitBrainAcrossDaemons", "GroupSplit", "MetadataSplit"}
+SPLIT = {"SplitBrain", "SplitBrainAcrossDaemons"}
 # No fault permits these by itself. The judge requires evidence that data was harmed.
 LOST_DATA = SPLIT | {
     *("DivergedWrites", "MemberDiverged", "ClusterReset", "ClusterIdentitySplit", "EpochRegression"),
     *("MessagesLost", "TopicTruncated", "CanaryLost"),
 }
 _OUTAGE = {
-    *("TargetDown", "QuorumLost", "NoMajority", "NoLeader", "WritesFailing", "ReadsFailing", "NoFailOver"),
+    *("TargetDown", "QuorumLost", "NoLeader", "WritesFailing", "ReadsFailing", "NoFailOver"),
     *("PartitionsLeaderless", "PartitionsUnderMinIsr", "QueueUnavailable"),
 }
 _CONSUMER = {"ConsumerStopped", "ConsumerStalled", "ConsumerSlow", "ConsumerLagging", "MessagesAbandoned"}
 _LOST_MEMBER = _OUTAGE | {
     *("MemberUnanswered", "MemberNotServing", "MemberRestarting", "QuorumAtRisk", "PartitionsUnderReplicated"),
-    *("ReplicationLinkDown", "ReplicationLag", "UnplannedElections", "ViewsDiffer", "GossipViewsDiffer"),
+    *("ReplicationLinkDown", "ReplicationLag", "UnplannedElections", "ViewsDiffer"),
     *("MonitoringIncomplete", "ServiceSlow", "CanaryFails"),
 }
 _BAD_NETWORK = _LOST_MEMBER | {
@@ -104,7 +104,7 @@ def is_permitted(record: Json, alert: Json, at: float) -> bool:
     if name == "MonitorIsolated":
         return _can_isolate(record, faults, labels.get("host", ""))
     # A fault without machines affects all members.
-    if cluster and name in ("TargetDown", "QuorumLost", "NoMajority"):
+    if cluster and name in ("TargetDown", "QuorumLost"):
         members = set(cluster["machines"])
         lost = members & {machine for fault in faults for machine in fault["machines"] or members}
         return lost == members if name == "TargetDown" else len(lost) >= len(members) / 2

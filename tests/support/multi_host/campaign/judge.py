@@ -243,7 +243,7 @@ class _Judge:
         """Such a split outlasts its fault, and the clients' quorum queue does not notice it."""
         return (
             self._clusters[name]["system"] == "rabbitmq"
-            and page.names <= {"SplitBrain", "MetadataSplit"}
+            and page.names <= {"SplitBrain"}
             and any(fault["began"] <= page.start <= (self._record["recovered"] or math.inf) for fault in self._faults)
         )
 

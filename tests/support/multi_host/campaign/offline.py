@@ -14,9 +14,11 @@ from support.paths import DAEMON, ROOT
 
 
 def _requests(directory: pathlib.Path, host: str, daemon: Json) -> list[Json]:
-    # The runs of earlier builds lack this key.
+    # The runs of earlier builds set what the defaults provide.
     config = yaml.load((directory / f"{host}.yml").read_bytes(), yaml.CSafeLoader)
-    config.setdefault("alerting", {})["group_label"] = "fault"
+    config.pop("causes", None)
+    config.get("alerting", {}).pop("group_label", None)
+    config.get("rules", {}).pop("overrides", None)
     (directory / f"{host}.yml").write_text(json.dumps(config))
     undelivered = [
         "--undelivered=" + "/".join(datetime.fromtimestamp(at, UTC).isoformat() for at in period)

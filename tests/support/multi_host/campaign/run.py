@@ -28,8 +28,6 @@ _SHORTEST_WATCH_SECONDS, _LONGEST_WATCH_SECONDS = 40, 330
 # Most alerts end within 90 s of a flapping fault, and a replay with another build must still reach that end.
 _SHORTEST_WATCH_AFTER_FLAPPING_SECONDS = 100
 _ALERTMANAGER_PORT = 9099
-# A new installation lowers these alerts to warnings.
-_LOWERED = ("QuorumwatchHostPartitioned", "QuorumwatchLinkFault", "QuorumwatchHeavyPacketLoss")
 # The lab's verbs that begin and end each state of a daemon.
 _BEGINS, _ENDS = {"run": "running", "start": "running", "stop": "frozen"}, {"kill": "running", "cont": "frozen"}
 
@@ -164,14 +162,12 @@ class Run(Machines):
         settings = {
             "targets": targets,
             "hosts": hosts,
-            "causes": {"explain": True},
-            "alerting": {"external_labels": {"daemon": host}, "group_label": "fault"},
-            "rules": {"overrides": {name: {"labels": {"severity": "warning"}} for name in _LOWERED}},
+            "alerting": {"external_labels": {"daemon": host}},
             "alertmanagers": [{"url": f"http://{self.address['pager']}:{_ALERTMANAGER_PORT}"}],
         }
         if host != "monitor":
             settings["reflector"] = {"listen": ["0.0.0.0:862"]}
-            settings["rules"]["scrape_labels"] = {"instance": host}
+            settings["rules"] = {"scrape_labels": {"instance": host}}
         return settings
 
     def _describe(self):

@@ -21,7 +21,6 @@ class Rabbitmq(Harmless, rabbitmq.Rabbitmq):
     true_pages = {
         "old_leader": {
             "SplitBrain": "Mnesia stays partitioned, and both sides accept changes.",
-            "MetadataSplit": "This alert reports the same partition.",
         }
     }
     spent_by = ("old_leader",)
