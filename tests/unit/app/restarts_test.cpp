@@ -61,7 +61,8 @@ class Alertmanager {
     net::ServerReply reply;
     reply.body = std::make_shared<const std::string>();
     reply.status = token.empty() || request.authorization == "Bearer " + token ? 200 : 401;
-    if (reply.status == 200) take(request.body);
+    if (reply.status == 200 && request.path.ends_with("/api/v2/alerts") && !request.body.empty())
+      take(request.body);
     co_return reply;
   }
   void take(const std::string& body) {
