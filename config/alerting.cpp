@@ -72,11 +72,13 @@ void relabel_fields(Fields& fields, RelabelOptions& options) {
 }
 
 void group_label_field(Fields& fields, AlertingOptions& options) {
-  fields.optional("group_label", &options.group_label,
-                  "The name of the label that is added to every alert and names its fault, such as "
-                  "`postgres orders: outage`. Group by it in Alertmanager to get one notification for each "
-                  "fault. Change it only if you use `fault` for something else.");
+  fields.optional(
+      "group_label", &options.group_label,
+      "The name of the label that is added to every alert and names its fault, such as "
+      "`postgres orders: outage`. Group by it in Alertmanager to get one notification for each "
+      "fault. Change it only if you use `fault` for something else. An empty name omits the label.");
   const auto& name = options.group_label;
+  if (name.empty()) return;
   fields.check("group_label", is_label_name(name), "expected a label name such as 'fault'");
   const bool is_taken = is_reserved_label(name) || name == "daemon" || name == "worsened";
   fields.check("group_label", !is_taken,

@@ -65,9 +65,13 @@ std::function<bool(const Labels&)> one_node_alerts(const config::Config& config)
 
 }  // namespace
 
-Result<notify::Options> notify_options(const config::AlertingOptions& alerting, const std::string& instance) {
+Result<notify::Options> notify_options(const config::Config& config) {
+  const auto& alerting = config.alerting;
   notify::Options made;
-  made.instance = instance;
+  made.instance = host_name();
+  made.external_labels = config::external_labels_of(alerting, config.rules);
+  if (!config.placement.peers.empty() && !alerting.external_labels.contains("daemon"))
+    made.is_shared = one_node_alerts(config);
   made.resend = alerting.resend_interval;
   made.group_label = alerting.group_label;
   made.watchdog = alerting.watchdog;
@@ -90,15 +94,6 @@ Result<notify::Options> notify_options(const config::AlertingOptions& alerting, 
       return std::unexpected(watched.error().within(alerting.prometheus.where + ": alerting.prometheus"));
     made.shadow = std::move(*watched);
   }
-  return made;
-}
-
-Result<notify::Options> notify_options(const config::Config& config) {
-  auto made = notify_options(config.alerting, host_name());
-  if (!made) return made;
-  made->external_labels = config::external_labels_of(config.alerting, config.rules);
-  if (!config.placement.peers.empty() && !config.alerting.external_labels.contains("daemon"))
-    made->is_shared = one_node_alerts(config);
   return made;
 }
 

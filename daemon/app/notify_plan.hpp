@@ -9,7 +9,6 @@ namespace qw {
 /// From the configuration to what the notifier runs with. Errors: config,
 /// naming the key ("alertmanagers[1].tls: ca_file: ...").
 Result<notify::Options> notify_options(const config::Config& config);
-Result<notify::Options> notify_options(const config::AlertingOptions& alerting, const std::string& instance);
 
 /// The name of this machine, for the watchdog's label.
 std::string host_name();

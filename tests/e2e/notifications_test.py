@@ -69,7 +69,7 @@ def alert(name, annotations=None, **labels):
     own = {
         key: value
         for key, value in example["labels"].items()
-        if key not in ("instance", "node", "pod", "scope", "team", "peer")
+        if key not in ("instance", "node", "pod", "scope", "team", "peer", "fault")
     }
     if "target" in own:
         own |= {"system": SYSTEMS[about], "target": about}
@@ -95,7 +95,7 @@ def in_case(case, raised, labels=None):
     return [entry | {"labels": entry["labels"] | {"case": case} | (labels or {})} for entry in raised]
 
 
-WITHOUT_FAULT = ("NoLeader orders", "SplitBrain orders", "NoLeader control", "HostPartitioned node-1")
+WITHOUT_FAULT = ("NoLeader orders", "SplitBrain orders", "NoLeader control")
 # Alerts that fire together, and the notifications that they must cause.
 GROUPS = {
     "a lost quorum, as three daemons see it": (
@@ -190,7 +190,7 @@ GROUPS = {
         ),
         [
             ("payments-pager", "SplitBrain sessions@node-1", "SplitBrain sessions@node-2", "DivergedWrites sessions"),
-            ("payments-pager", "HostPartitioned node-1"),
+            ("payments-tickets", "HostPartitioned node-1"),
             ("payments-tickets", "ReplicationLag sessions", "ReplicationLinkDown sessions"),
         ],
     ),
@@ -593,7 +593,7 @@ class Notifications(unittest.TestCase):
             ("long name", "customer-ses…on-eu-west-1b: " + summary("SplitBrainAcrossDaemons")),
             ("long summary", ("postgres orders:" + " replication" * 9)[:119] + "…"),
             ("site", "east postgres orders: " + summary("NoLeader")),
-            ("link", "node-1 and node-2: " + summary("LinkFault")),
+            ("link", "Warning: node-1 and node-2: " + summary("LinkFault")),
             ("many warnings", "Warning: postgres orders: " + summary("MemberUnanswered")),
             ("confirmed", "redis sessions: " + summary("SplitBrain")),
         ):

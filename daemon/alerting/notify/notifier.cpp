@@ -32,7 +32,7 @@ Outbox::Options Options::outbox() const {
 AlertPtr Options::as_sent(const AlertPtr& alert) const {
   auto made = *alert;
   if (!dress(made.labels)) return nullptr;
-  share_summary(made.labels, made.annotations);
+  if (!group_label.empty()) share_summary(made.labels, made.annotations);
   return std::make_shared<const Alert>(std::move(made));
 }
 
@@ -55,6 +55,8 @@ bool Options::dress(Labels& labels) const {
     if (name == "daemon" && is_shared && is_shared(labels)) continue;
     if (labels.get(name).empty()) labels.set(name, value);
   }
+  if (group_label.empty()) return notify::relabel(relabel, labels) && !labels.empty();
+
   // Relabelling may change the fault, or remove the labels that name its subject.
   labels.set(group_label, fault_of(labels).name());
   auto before = labels;

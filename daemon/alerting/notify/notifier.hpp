@@ -20,7 +20,7 @@ struct Options {
   Labels external_labels;  ///< added where an alert has no such label
   /// Whether the alert gets no external label `daemon`, because the daemons pass it on. May be null.
   std::function<bool(const Labels&)> is_shared;
-  std::string group_label = "fault";  ///< the name of the label that names the fault (fault_label.hpp)
+  std::string group_label = "fault";  ///< the label that names the fault (fault_label.hpp); may be empty
   std::vector<RelabelRule> relabel;
   Nanoseconds resend = std::chrono::seconds(30);
   bool watchdog = true;

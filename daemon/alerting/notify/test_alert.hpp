@@ -26,7 +26,7 @@ struct TestRoute {
   std::vector<std::string> ungrouped;  ///< the receivers whose route does not group by the group label
 };
 
-/// Sends the alert once, and returns how Alertmanager routes it.
+/// Sends the alert once, and returns how Alertmanager routes it. `group_label` may be empty.
 Task<Result<TestRoute>> send_test_alert(net::Net& net, const Clock& clock, HttpEndpoint alertmanager,
                                         Alert alert, std::string group_label);
 

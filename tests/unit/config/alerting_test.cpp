@@ -23,8 +23,8 @@ TEST(Alerting, TheGroupLabelIsFaultAndReplacesNoOtherLabel) {
   EXPECT_EQ(load("").config.alerting.group_label, "fault");
   EXPECT_EQ(problems("alerting: {group_label: harm, external_labels: {fault: a}}"), "");
   EXPECT_TRUE(problems("alerting: {external_labels: {fault: a}}").contains("set alerting.group_label"));
-  for (const std::string name : {"a-b", "''"})
-    EXPECT_TRUE(problems("alerting: {group_label: " + name + "}").contains("expected a label name"));
+  EXPECT_EQ(problems("alerting: {group_label: ''}"), "");
+  EXPECT_TRUE(problems("alerting: {group_label: a-b}").contains("expected a label name"));
   for (const std::string name : {"target", "severity", "worsened", "daemon"}) {
     EXPECT_TRUE(problems("alerting: {group_label: " + name + "}")
                     .contains("alerts already have the label '" + name + "'"));

@@ -101,6 +101,12 @@ TEST_F(GroupLabel, CanHaveAnotherName) {
             labels_of_page("SplitBrain", {{"harm", "postgres orders: split brain"}}));
 }
 
+TEST_F(GroupLabel, ChangesNothingIfItsNameIsEmpty) {
+  options.group_label.clear();
+  EXPECT_EQ(sent("SplitBrain")->labels, labels_of_page("SplitBrain"));
+  EXPECT_EQ(sent("SplitBrain")->annotations, (Labels{{"summary", "Summary of SplitBrain"}}));
+}
+
 TEST_F(GroupLabel, KeepsADroppedTargetAndFollowsARelabelledSeverity) {
   replace("target", "");
   EXPECT_EQ(sent("NoLeader")->labels.get("fault"), "postgres orders: outage");
