@@ -15,6 +15,7 @@
 #include <cstring>
 #include <optional>
 #include <system_error>
+#include <utility>
 #include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/masking.hpp"
@@ -84,6 +85,24 @@ struct MysqlConnectionLimit : net::ConnectionLimit {
 ErrorStep mysql_login_step(unsigned code) {
   if (code == CR_CONNECTION_ERROR || code == CR_CONN_HOST_ERROR) return ErrorStep::connect;
   return code == CR_SSL_CONNECTION_ERROR ? ErrorStep::tls : ErrorStep::login;
+}
+
+/// A server that is full, or has blocked our host, sends an error instead of its greeting. With TLS enabled,
+/// the library turns that into a failure to connect, whose text ends with "cannot be verified: 1040 - Too
+/// many...".
+std::pair<unsigned, std::string> mysql_login_error(MYSQL* mysql) {
+  constexpr std::string_view kUnverified = "cannot be verified: ";
+  const std::string_view text = mysql_error(mysql);
+  const auto begin = text.find(kUnverified);
+  if (mysql_errno(mysql) != CR_CONNECTION_ERROR || begin == std::string_view::npos)
+    return {mysql_errno(mysql), std::string(text)};
+  const auto original = text.substr(begin + kUnverified.size());
+  unsigned code = CR_UNKNOWN_ERROR;
+  std::from_chars(original.data(), original.data() + original.size(), code);
+  constexpr std::string_view kSeparator = " - ";
+  const auto end = original.find(kSeparator);
+  return {code,
+          std::string(end == std::string_view::npos ? original : original.substr(end + kSeparator.size()))};
 }
 
 bool is_socket_connected(int socket) {
@@ -497,8 +516,7 @@ Error MysqlConnection::login_timed_out(int socket, std::string statement, const 
 }
 
 TlsPreference::Outcome MysqlConnection::login_failed(Handle& handle) {
-  auto code = mysql_errno(handle.mysql);
-  std::string text = mysql_error(handle.mysql);
+  auto [code, text] = mysql_login_error(handle.mysql);
   if (handle.verification && !handle.verification->failure().empty()) {
     code = CR_SSL_CONNECTION_ERROR;
     text = "TLS/SSL error: " + handle.verification->failure();

@@ -165,6 +165,13 @@ class Preference(watching.Watching):
     def test_mysql_with_its_generated_certificate(self):
         self.check_mysql(self.mysql("--version", "9.6.0"))
 
+    def test_mariadb_that_refuses_the_host_before_the_handshake(self):
+        address = self.mysql("--tls")
+        mysql.sql(address, "DROP USER monitor, lab; FLUSH PRIVILEGES")
+        for keys in ("", "tls: {insecure_skip_verify: true}"):
+            self.connect(keys)
+            self.assertRegex(self.once().reasons, r"\d: Host .* is not allowed to connect .*\(1130\)")
+
     def test_mariadb_without_a_certificate(self):
         self.mysql()
         self.expect_login(encrypted=False)
