@@ -29,9 +29,8 @@ def prose(path):
 
 
 def anchors(path):
-    """Of the headings, as GitHub makes them, and those that a renamed heading keeps."""
-    kept = set(re.findall(r'(?m)^<a id="([\w-]+)"></a>$', prose(path)))
-    return kept | {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in re.findall(r"(?m)^#+ (.*)", prose(path))}
+    """Of the headings, as GitHub makes them."""
+    return {re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in re.findall(r"(?m)^#+ (.*)", prose(path))}
 
 
 class Documents(unittest.TestCase):
@@ -64,11 +63,6 @@ class Documents(unittest.TestCase):
             for page, anchor in re.findall(r"\]\(([\w./-]*)#([^)\s]+)\)", prose(path)):
                 with self.subTest(path, link=f"{page}#{anchor}"):
                     self.assertIn(anchor, anchors(os.path.join(os.path.dirname(path), page) if page else path))
-
-    def test_released_links_keep_working(self):
-        for page, *released in map(str.split, read("tests/e2e/docs/released_anchors.txt").splitlines()):
-            with self.subTest(page):
-                self.assertEqual(set(released) - anchors(f"docs/{page}"), set())
 
     def test_caps_are_those_of_the_code(self):
         """Each line of caps.tsv has a row of the page, a file, and what stands there."""

@@ -12,9 +12,9 @@ HERE = os.path.dirname(os.path.realpath(__file__))
 ROOT = os.path.realpath(os.path.join(HERE, "..", ".."))
 EXEMPT = "955eb6376fd8"
 # The latest release that is known to be published, with or without a tag.
-PUBLISHED = "0.6.0"
+PUBLISHED = "0.7.0"
 # A later state of main that is known to be published. Advance it when clang-tidy takes too long.
-PUBLISHED_COMMIT = "a1913ba8"
+PUBLISHED_COMMIT = "dc1b8a9c"
 NOT_HERE = 77
 INCLUDE = re.compile(rb'^#include "(?:\w+/)*([\w.]+)"$', re.M)
 
