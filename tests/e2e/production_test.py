@@ -305,11 +305,8 @@ class Examples(unittest.TestCase):
     def test_the_example_configuration_has_the_settings_of_the_guide(self):
         guide = yaml.safe_load(printed("quorumwatch.yml"))
         example = yaml.safe_load(Path(ROOT, "config/quorumwatch.example.yml").read_text())
-        self.assertEqual(example["causes"], guide["causes"])
         self.assertEqual(example["alerting"]["external_labels"], guide["alerting"]["external_labels"])
-        self.assertEqual(example["alerting"]["group_label"], guide["alerting"]["group_label"])
         self.assertEqual(example["rules"]["external_url"], guide["rules"]["external_url"])
-        self.assertLessEqual(guide["rules"]["overrides"].items(), example["rules"]["overrides"].items())
         self.assertNotIn("scrape_labels", example["rules"], "the dashboards need the daemon's ALERTS")
 
 

@@ -34,14 +34,6 @@ TOPICS: dict[str, tuple[str, str]] = {
     "quorumwatch itself": ("daemon scrapes", ""),
 }
 
-# Alert: the general alert that reports the same fault.
-DUPLICATES = {
-    "GroupSplit": "SplitBrain",
-    "MetadataSplit": "SplitBrain",
-    "NoMajority": "QuorumLost",
-    "GossipViewsDiffer": "ViewsDiffer",
-}
-
 # A system's page starts with those of these alerts that apply to it.
 MOST_IMPORTANT = (
     "TargetDown",
@@ -75,14 +67,10 @@ def _full(names: Iterable[str], alerts: Alerts) -> list[str]:
     return found
 
 
-def duplicates(alerts: Alerts) -> dict[str, str]:
-    return dict(zip(_full(DUPLICATES, alerts), _full(DUPLICATES.values(), alerts), strict=True))
-
-
 def by_topic(alerts: Alerts) -> dict[str, list[str]]:
-    """Every alert that is not a duplicate, with the most severe first in each topic."""
+    """Every alert, with the most severe first in each topic."""
     found = {topic: _full(names.split(), alerts) for topic, (_, names) in TOPICS.items()}
-    placed = set(duplicates(alerts)).union(*found.values())
+    placed = set().union(*found.values())
     topic_of = {f"{file}.rules.yml": topic for topic, (files, _) in TOPICS.items() for file in files.split()}
     for name, rule in alerts.items():
         if name in placed:
@@ -97,10 +85,10 @@ def by_topic(alerts: Alerts) -> dict[str, list[str]]:
 
 
 def by_importance(system: str, alerts: Alerts, applies: dict[str, set[str]]) -> list[str]:
-    """The system's alerts that are not duplicates. After MOST_IMPORTANT come the alerts that the fewest other systems share."""
+    """The system's alerts. After MOST_IMPORTANT come the alerts that the fewest other systems share."""
     first = _full(MOST_IMPORTANT, alerts)
     rest = sorted(
-        set(alerts) - set(first) - set(duplicates(alerts)),
+        set(alerts) - set(first),
         key=lambda name: (len(applies[name]), SEVERITIES.index(alerts[name]["severity"]), name),
     )
     return [name for name in first + rest if system in applies[name]]
