@@ -17,6 +17,8 @@ namespace {
 constexpr double kWaitForCause = 330;
 /// How long a replica may catch up in total, after outages that have ended without an alert.
 constexpr double kWaitForCatchUp = 120;
+/// How long a restarted daemon may take to find a cause again.
+constexpr double kWaitForDiagnosis = 60;
 /// How long heavy packet loss waits for the page about its link.
 constexpr double kWaitForLinkPage = 60;
 
@@ -106,6 +108,20 @@ std::optional<Excuse> excuse_by_cause(const Sample* symptom, const Problem& prob
   return Excuse{.patience = is_catching_up(symptom, problem, diagnosis) ? kWaitForCatchUp : kWaitForCause};
 }
 
+/// After a restart, the alert of a cause continues before a diagnosis has listed its symptoms again.
+bool awaits_restored_cause(const Problem& problem, const Diagnosis& diagnosis, const Policy& policy) {
+  const auto member = problem.labels.get("member");
+  const auto is_concerned = [&](const std::string& witness) {
+    return member.empty() ? !diagnosis.survey->select(metric::kMemberUp, "member", witness).empty()
+                          : witness == member;
+  };
+  return !problem.symptom.empty() && find_problem(*diagnosis.episodes, [&](const Problem& cause) {
+                                       return cause.warmed_up && cause.state == State::unknown &&
+                                              is_sent_for(&cause, *problem.code, policy) &&
+                                              std::ranges::any_of(cause.witnesses, is_concerned);
+                                     }) != nullptr;
+}
+
 bool has_alert_of_status(const Problem& problem, const Episodes& own, const Policy& policy) {
   using enum ProblemCode;
   if (problem.implied_by == ConsumerStatus::stopped || problem.implied_by == ConsumerStatus::stalled) {
@@ -179,6 +195,7 @@ std::optional<Excuse> find_excuse(const Problem& problem, const Episodes& own, c
     if (excuse && !excuse->patience) return excuse;
     if (excuse) out = excuse;
   }
+  if (!out && awaits_restored_cause(problem, diagnosis, policy)) out = Excuse{.patience = kWaitForDiagnosis};
   // The member's warning is hastened only if no cause will report it.
   if (is_lag && is_lag_of_unreachable_member(problem, own, policy))
     return Excuse{.by = out ? HiddenBy::cause : HiddenBy::member};

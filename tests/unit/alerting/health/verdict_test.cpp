@@ -3,6 +3,7 @@
 
 #include "daemon/alerting/health/explanation.hpp"
 #include "daemon/alerting/health/implies.hpp"
+#include "tests/simulator/run.hpp"
 #include "tests/unit/alerting/health/judged_cluster.hpp"
 
 namespace qw::health {
@@ -76,6 +77,16 @@ TEST(Verdict, ANetworkFaultOnlyWarnsAndTheClusterThatItHarmsPages) {
     EXPECT_THAT(cluster.run(30, kLeaderDown), testing::Contains("NoLeader"));
     EXPECT_EQ(cluster.problems().front().severity, Severity::critical);
   }
+}
+
+TEST(Verdict, ARestartDoesNotReleaseTheSymptomsOfACauseThatPages) {
+  const auto run = sim::simulate(sim::parse_scenario(
+      "daemons hosts=6; redis hosts=0,1,2; clock_step of=1 by=2500 at=60 for=300; daemon_down at=200 for=3"));
+  std::set<std::string> pages;
+  for (const auto& notice : run.notices) {
+    if (notice.is_page) pages.emplace(notice.alert());
+  }
+  EXPECT_THAT(pages, testing::ElementsAre("HostClockSkewed"));
 }
 
 TEST(Verdict, TheHeadlineDescribesTheCurrentSymptom) {

@@ -154,7 +154,7 @@ TEST(Recording, RemovedMetricsAndFieldsOfEarlierReleasesAreRead) {
        .take = [&all](Recorded recorded) { all.push_back(std::move(recorded)); }});
   reader.add(
       "quorumwatch-recording 1\nrun began=1\nround system=consul target=t number=1\nlook\n"
-      "grant value_hash=0123abcd\n"
+      "grant scope=a value_hash=0123abcd\n"
       "reading family=quorumwatch_gossip_disputed_members labels=member:a value=2\n"
       "reading family=quorumwatch_postgres_hidden labels=member:a,part:senders value=1\nend\n");
   reader.end();
