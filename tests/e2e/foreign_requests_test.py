@@ -22,24 +22,18 @@ EXTERNAL_URL = "https://tools.example/qw"
 
 class Case(unittest.TestCase):
     def setUp(self):
-        self.folder = Path(
-            self.enterContext(tempfile.TemporaryDirectory(prefix="qw-foreign-"))
-        )
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="qw-foreign-")))
 
 
 class BrowserRequests(Case):
     def start(self, *flags):
-        (self.folder / "q.yml").write_text(
-            json.dumps({"targets": [], "rules": {"external_url": EXTERNAL_URL}})
-        )
+        (self.folder / "q.yml").write_text(json.dumps({"targets": [], "rules": {"external_url": EXTERNAL_URL}}))
         daemon = LocalDaemon(self.folder, self.folder / "q.yml", *flags)
         self.addCleanup(daemon.stop)
         self.address = daemon.url.removeprefix("http://")
 
     def request(self, path, headers, method="GET", address=None):
-        with contextlib.closing(
-            http.client.HTTPConnection(address or self.address, timeout=30)
-        ) as connection:
+        with contextlib.closing(http.client.HTTPConnection(address or self.address, timeout=30)) as connection:
             connection.request(method, path, headers=headers)
             reply = connection.getresponse()
             return reply.status, reply.read().decode()
@@ -54,9 +48,7 @@ class BrowserRequests(Case):
             socket.gethostname(),
             "tools.example",
         ):
-            self.assertEqual(
-                self.request("/api/v1/health", {"Host": host})[0], 200, host
-            )
+            self.assertEqual(self.request("/api/v1/health", {"Host": host})[0], 200, host)
         for host in (
             "other.example",
             "localhost.other.example",
@@ -68,21 +60,15 @@ class BrowserRequests(Case):
                 self.assertEqual(status, 403, (host, path))
                 self.assertIn("rules.external_url", text)
             for path in ("/metrics", "/qw/metrics", "/-/healthy"):
-                self.assertEqual(
-                    self.request(path, {"Host": host})[0], 200, (host, path)
-                )
+                self.assertEqual(self.request(path, {"Host": host})[0], 200, (host, path))
 
     def test_a_login_allows_any_name(self):
-        (self.folder / "web.yml").write_text(
-            json.dumps({"basic_auth_users": {"a": bcrypt("b")}})
-        )
+        (self.folder / "web.yml").write_text(json.dumps({"basic_auth_users": {"a": bcrypt("b")}}))
         self.start(f"--web.config.file={self.folder / 'web.yml'}")
         headers = {"Host": "other.example", "Authorization": "Basic YTpi"}
         self.assertEqual(self.request("/", headers)[0], 200)
         self.assertEqual(
-            self.request(
-                "/-/reload", headers | {"Origin": "http://third.example"}, "POST"
-            )[0],
+            self.request("/-/reload", headers | {"Origin": "http://third.example"}, "POST")[0],
             403,
         )
 
@@ -90,9 +76,7 @@ class BrowserRequests(Case):
         port = free_port()
         self.start(f"--web.listen-address=0.0.0.0:{port}")
         self.assertEqual(
-            self.request("/", {"Host": "other.example"}, address=f"127.0.0.1:{port}")[
-                0
-            ],
+            self.request("/", {"Host": "other.example"}, address=f"127.0.0.1:{port}")[0],
             200,
         )
         for address in (self.address, f"127.0.0.1:{port}"):
@@ -142,9 +126,7 @@ class Netrc(Case):
                 "HOME": str(self.folder),
                 "QUORUMWATCH_URL": f"http://{host}:{server.server_port}",
             }
-            done = subprocess.run(
-                [DAEMON, "status"], env=env, capture_output=True, text=True, check=False
-            )
+            done = subprocess.run([DAEMON, "status"], env=env, capture_output=True, text=True, check=False)
             server.shutdown()
         return sent, done.stderr
 

@@ -24,9 +24,7 @@ YES, UNKNOWN, BAD_USAGE, NO = range(4)
 class OkToStop(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.folder = Path(
-            cls.enterClassContext(tempfile.TemporaryDirectory(prefix="qw-stop-"))
-        )
+        cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="qw-stop-")))
         peers = {address: f"http://{address}:{free_port()}" for address in ADDRESSES}
         members = [f"{address}:{free_port()}" for address in ADDRESSES]
         cls.target = {
@@ -68,9 +66,7 @@ class OkToStop(unittest.TestCase):
             [DAEMON, "ok-to-stop", *words],
             {"QUORUMWATCH_URL": self.daemon.url},
         )
-        return subprocess.run(
-            command, env=env, capture_output=True, text=True, timeout=200, check=False
-        )
+        return subprocess.run(command, env=env, capture_output=True, text=True, timeout=200, check=False)
 
     def expect(self, code, *words):
         done = self.check(*words)
@@ -95,9 +91,7 @@ class OkToStop(unittest.TestCase):
         frozen = self.servers[2].process
         self.addCleanup(frozen.send_signal, signal.SIGCONT)
         frozen.send_signal(signal.SIGSTOP)
-        self.assertIn(
-            self.check(ADDRESSES[0], "--accept=store").returncode, (NO, UNKNOWN)
-        )
+        self.assertIn(self.check(ADDRESSES[0], "--accept=store").returncode, (NO, UNKNOWN))
         self.expect(YES, ADDRESSES[2], "--wait=1m")
         self.assertEqual(self.daemon.values("q_single_point_of_failure"), [])
         threading.Timer(3, frozen.send_signal, [signal.SIGCONT]).start()
@@ -107,9 +101,7 @@ class OkToStop(unittest.TestCase):
         daemon = self.start_daemon(hosts={"db-1": ADDRESSES[1:]})
         daemon.expect_alert("SinglePointOfFailure", "the loss of db-1.")
         self.expect_permanent_risk("db-1")
-        report = json.loads(
-            self.expect(YES, ADDRESSES[1], "--accept=store", "--json", "--wait=1m")
-        )
+        report = json.loads(self.expect(YES, ADDRESSES[1], "--accept=store", "--json", "--wait=1m"))
         self.assertTrue(report["clusters"][0]["accepted"])
         self.assertRegex(
             daemon.get("/hosts?q=db-1"),
@@ -148,9 +140,7 @@ class OkToStop(unittest.TestCase):
             ):
                 answer = json.loads(self.check(host, "--json").stdout)["answer"]
                 page = daemon.get(f"/hosts?q={host}")
-                self.assertEqual(
-                    re.search(r'"answer \w+">\S+ (\w+)<', page)[1], answer, host
-                )
+                self.assertEqual(re.search(r'"answer \w+">\S+ (\w+)<', page)[1], answer, host)
                 self.assertIn("<h3>Stopping ", page)
                 answers.add(answer)
             self.assertLessEqual({"yes", "no"}, answers)
@@ -185,21 +175,11 @@ class OkToStop(unittest.TestCase):
         ]
 
         def owner_first():
-            owners = [
-                daemon
-                for daemon in daemons
-                if json.loads(daemon.get("/api/v1/targets"))["targets"]
-            ]
-            return len(owners) == 1 and sorted(
-                daemons, key=lambda daemon: daemon not in owners
-            )
+            owners = [daemon for daemon in daemons if json.loads(daemon.get("/api/v1/targets"))["targets"]]
+            return len(owners) == 1 and sorted(daemons, key=lambda daemon: daemon not in owners)
 
-        owner, self.daemon = until(
-            owner_first, PATIENCE, "one daemon to probe the target"
-        )
-        self.assertIn(
-            "etcd store: no known obstacle", self.expect(YES, ADDRESSES[0], "--wait=1m")
-        )
+        owner, self.daemon = until(owner_first, PATIENCE, "one daemon to probe the target")
+        self.assertIn("etcd store: no known obstacle", self.expect(YES, ADDRESSES[0], "--wait=1m"))
         self.expect_permanent_risk(*peers)
         owner.stop()
         self.assertIn(self.check(*peers).returncode, (NO, UNKNOWN))
