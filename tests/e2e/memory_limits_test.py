@@ -24,9 +24,7 @@ from support.waiting import PATIENCE, until
 
 LIMIT_MIB = 256
 # A sanitizer multiplies the memory, so only the errors are checked there.
-IS_SANITIZED = any(
-    name in Path(DAEMON).read_bytes() for name in (b"__asan_init", b"__tsan_init")
-)
+IS_SANITIZED = any(name in Path(DAEMON).read_bytes() for name in (b"__asan_init", b"__tsan_init"))
 LARGE_LABEL = 'label_replace(%s, "a", "' + "x" * 30_000 + '", "", "")'
 MANY_SERIES = 'max_over_time(count_values("t", vector(time()))[600s:1s])'
 
@@ -43,9 +41,7 @@ def http_reply(body):
 
 class MemoryLimits(unittest.TestCase):
     def setUp(self):
-        self.folder = Path(
-            self.enterContext(tempfile.TemporaryDirectory(prefix="qw-memory-"))
-        )
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="qw-memory-")))
 
     def write(self, name, content):
         (self.folder / name).write_text(json.dumps(content))
@@ -80,13 +76,9 @@ class MemoryLimits(unittest.TestCase):
 
         addresses = []
         for _ in range(count):
-            server = self.enterContext(
-                socketserver.ThreadingTCPServer(("127.0.0.1", 0), Handler)
-            )
+            server = self.enterContext(socketserver.ThreadingTCPServer(("127.0.0.1", 0), Handler))
             server.daemon_threads = True
-            threading.Thread(
-                target=server.serve_forever, args=(0.01,), daemon=True
-            ).start()
+            threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
             self.addCleanup(server.shutdown)
             addresses.append(f"127.0.0.1:{server.server_address[1]}")
         return addresses
@@ -104,9 +96,7 @@ class MemoryLimits(unittest.TestCase):
         def query(text):
             form = urllib.parse.urlencode({"query": text}).encode()
             try:
-                with urllib.request.urlopen(
-                    daemon.url + "/api/v1/query", form, timeout=120
-                ) as reply:
+                with urllib.request.urlopen(daemon.url + "/api/v1/query", form, timeout=120) as reply:
                     return json.load(reply)["status"]
             except urllib.error.HTTPError as refusal:
                 with refusal:
@@ -116,15 +106,11 @@ class MemoryLimits(unittest.TestCase):
         constant = 'max_over_time(count_values("t", vector(time()))[500s:1s] @ 1000)'
         joined = f'{constant} * on() group_left(v) count_values("v", vector(time()))'
         wide = 'label_replace(vector(1), "t", "0", "", "")'
-        three_labels = (
-            f'label_join(label_join({LARGE_LABEL % wide}, "b", "", "a"), "c", "", "a")'
-        )
+        three_labels = f'label_join(label_join({LARGE_LABEL % wide}, "b", "", "a"), "c", "", "a")'
         for expected, text in (
             (
                 "limit of 64 KiB",
-                nested(
-                    'label_join(%s, "a", "", "a", "a", "a", "a", "a", "a")', seed, 12
-                ),
+                nested('label_join(%s, "a", "", "a", "a", "a", "a", "a", "a")', seed, 12),
             ),
             (
                 "limit of 64 KiB",
@@ -140,9 +126,7 @@ class MemoryLimits(unittest.TestCase):
             ),
             (
                 "limit of 48 MiB",
-                "max_over_time(vector("
-                + nested("time() + (%s)", "1", 40)
-                + ")[11d:1s])",
+                "max_over_time(vector(" + nested("time() + (%s)", "1", 40) + ")[11d:1s])",
             ),
             (
                 "capturing groups",
@@ -164,24 +148,14 @@ class MemoryLimits(unittest.TestCase):
         address = urllib.parse.urlsplit(daemon.url)
         form = urllib.parse.urlencode({"query": LARGE_LABEL % MANY_SERIES}).encode()
         for _ in range(16):
-            client = self.enterContext(
-                socket.create_connection((address.hostname, address.port), timeout=120)
-            )
-            client.sendall(
-                b"POST /api/v1/query HTTP/1.1\r\nContent-Length: %d\r\n\r\n" % len(form)
-                + form
-            )
+            client = self.enterContext(socket.create_connection((address.hostname, address.port), timeout=120))
+            client.sendall(b"POST /api/v1/query HTTP/1.1\r\nContent-Length: %d\r\n\r\n" % len(form) + form)
             self.assertEqual(client.recv(12), b"HTTP/1.1 200")
         self.check_peak(daemon.take_peak(), "unread responses")
 
         for _ in range(300):
-            client = self.enterContext(
-                socket.create_connection((address.hostname, address.port))
-            )
-            client.sendall(
-                b"POST /api/v1/query HTTP/1.1\r\nContent-Length: 65000\r\n\r\n"
-                + b"x" * 60_000
-            )
+            client = self.enterContext(socket.create_connection((address.hostname, address.port)))
+            client.sendall(b"POST /api/v1/query HTTP/1.1\r\nContent-Length: 65000\r\n\r\n" + b"x" * 60_000)
         until(lambda: daemon.metric("quorumwatch_http_evicted_total") > 0, PATIENCE, "the oldest uploads to be closed")
         self.assertEqual(daemon.values("vector(1)"), [1])
 
@@ -207,11 +181,7 @@ class MemoryLimits(unittest.TestCase):
     def test_json_from_many_members(self):
         reply = http_reply(b'{"a":[' + b"[0]," * 3_900_000 + b"0]}")
         members = self.members(20, lambda connection, _: connection.sendall(reply))
-        daemon = self.start(
-            targets=[
-                {"system": "patroni", "name": "a", "members": members, "timeout": "5s"}
-            ]
-        )
+        daemon = self.start(targets=[{"system": "patroni", "name": "a", "members": members, "timeout": "5s"}])
         until(
             lambda: "limit of 64 MiB" in daemon.get("/api/v1/targets"),
             PATIENCE,
@@ -220,12 +190,28 @@ class MemoryLimits(unittest.TestCase):
         self.check_peak(daemon.take_peak())
 
     def test_large_replies_wait_for_each_other(self):
-        reply = http_reply(
-            b'{"role":"replica","state":"running","a":"' + b"x" * 15_000_000 + b'"}'
-        )
+        reply = http_reply(b'{"role":"replica","state":"running","a":"' + b"x" * 15_000_000 + b'"}')
         members = self.members(20, lambda connection, _: connection.sendall(reply))
         report = self.probe_once(system="patroni", members=members)
         self.assertEqual(report.count('"claim":"not_leader"'), 20, report[:2000])
+
+    def test_streamed_replies_wait_for_each_other(self):
+        listing = http_reply(b'{"server_id":"a","consumers":5000,"a":"' + b"x" * 15_000_000 + b'"}')
+        listed = set()
+
+        def respond(connection, request):
+            port = connection.getsockname()[1]
+            if b"consumers=1" not in request:
+                stream = {"name": "jobs", "state": {"consumer_count": 5000}}
+                accounts = [{"name": "a", "stream_detail": [stream]}]
+                state = {"server_id": str(port), "server_name": str(port), "account_details": accounts}
+                connection.sendall(http_reply(json.dumps(state | {"consumers": 5000}).encode()))
+                return
+            connection.sendall(listing)
+            listed.add(port)
+
+        self.probe_once(system="nats", members=self.members(30, respond))
+        self.assertEqual(len(listed), 30)
 
     def test_kafka_replies_from_many_brokers(self):
         padding = bytes(60 << 20)
@@ -246,9 +232,7 @@ class MemoryLimits(unittest.TestCase):
         )
 
     def test_yaml_aliases(self):
-        (self.folder / "q.yml").write_text(
-            f"hosts: {{a: [&x {'x' * 1_000_000}{', *x' * 1000}]}}"
-        )
+        (self.folder / "q.yml").write_text(f"hosts: {{a: [&x {'x' * 1_000_000}{', *x' * 1000}]}}")
         self.assertIn(
             "aliases expand to more than 16 MiB",
             self.run_command("check", self.folder / "q.yml"),
@@ -261,12 +245,8 @@ class MemoryLimits(unittest.TestCase):
             b"round system=kafka target=a",
             b"group topics=",
         ]
-        (self.folder / "a.gz").write_bytes(
-            gzip.compress(b"\n".join(lines) + b"," * 30_000_000 + b"\nend\n")
-        )
-        self.assertIn(
-            "limit of 96 MiB", self.run_command("replay", self.folder / "a.gz")
-        )
+        (self.folder / "a.gz").write_bytes(gzip.compress(b"\n".join(lines) + b"," * 30_000_000 + b"\nend\n"))
+        self.assertIn("limit of 96 MiB", self.run_command("replay", self.folder / "a.gz"))
 
 
 if __name__ == "__main__":

@@ -22,9 +22,9 @@ constexpr MetricFamily kHttpAcceptFailures{
     "HTTP connections not accepted because no file descriptors were available.", ""};
 constexpr MetricFamily kHttpConnections{"quorumwatch_http_connections", gauge,
                                         "Number of open HTTP client connections.", ""};
-constexpr MetricFamily kHttpEvicted{"quorumwatch_http_evicted_total", counter,
-                                    "HTTP connections closed or refused because of the connection limit.",
-                                    ""};
+constexpr MetricFamily kHttpEvicted{
+    "quorumwatch_http_evicted_total", counter,
+    "HTTP connections closed or refused because of the limit on connections or on request bodies.", ""};
 constexpr MetricFamily kHttpTimeouts{"quorumwatch_http_timeouts_total", counter,
                                      "HTTP connections closed because the client sent or read too slowly.",
                                      ""};

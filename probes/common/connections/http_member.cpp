@@ -46,12 +46,14 @@ Error describe_status(const HttpMember::Token& token, const net::HttpReply& repl
   return is_failed_http_login(reply) ? net::with_wrong_login_fix(error, keys) : error;
 }
 
-Task<Result<void>> put_piece(async::WorkerPool* pool,
-                             const std::function<Result<void>(std::string_view)>* put, std::string piece) {
-  Result<void> taken;
+Task<Result<void>> put_piece(async::WorkerPool* pool, const HttpMember::PutPiece* put,
+                             net::ReplyMemory* memory, SteadyTime deadline, std::string piece) {
+  Result<std::size_t> buffered;
   co_await async::run_borrowed(piece.size() < kLargeReplyBytes ? nullptr : pool,
-                               [&] { taken = (*put)(piece); });
-  co_return taken;
+                               [&] { buffered = (*put)(piece); });
+  if (!buffered) co_return std::unexpected(buffered.error());
+  const auto granted = co_await memory->grow_to(*buffered, deadline);
+  co_return granted;
 }
 
 }  // namespace
@@ -113,11 +115,10 @@ Task<Result<net::HttpReply>> HttpMember::exchange(net::HttpRequest request, Stea
   co_return reply;
 }
 
-Task<Result<RequestTimes>> HttpMember::get_in_pieces(std::string path,
-                                                     std::function<Result<void>(std::string_view)> put,
+Task<Result<RequestTimes>> HttpMember::get_in_pieces(std::string path, PutPiece put, net::ReplyMemory* memory,
                                                      SteadyTime deadline) {
   net::HttpRequest request("GET", path);
-  request.on_body = std::bind_front(&put_piece, pool_, &put);
+  request.on_body = std::bind_front(&put_piece, pool_, &put, memory, deadline);
   request.max_streamed_body = kMaxStreamedBytes;
   const auto reply = co_await exchange(std::move(request), deadline);
   path.erase(std::min(path.find('?'), path.size()));

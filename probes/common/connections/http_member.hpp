@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "daemon/core/base/masking.hpp"
+#include "daemon/core/net/reply_memory.hpp"
 #include "probes/common/connections/access.hpp"
 #include "probes/common/connections/backoff_http_client.hpp"
 #include "probes/common/connections/large_reply.hpp"
@@ -59,16 +60,20 @@ class HttpMember {
     if (!value) co_return std::unexpected(value.error().within(path));
     co_return Response<T>{std::move(*value), {.sent = reply->sent, .received = reply->received}};
   }
+  /// Parses a piece of a reply, and returns how many bytes are kept until more arrives.
+  using PutPiece = std::function<Result<std::size_t>(std::string_view)>;
   /// As get(), for a reply of up to kMaxStreamedBytes, which `reader` gets in pieces as it arrives.
   template <class T>
   Task<Result<Response<T>>> stream(std::string path, std::unique_ptr<wire::JsonStream<T>> reader,
                                    SteadyTime deadline) {
     std::size_t bytes = 0;
-    const auto put = [&reader, &bytes](std::string_view piece) {
+    const auto put = [&reader, &bytes](std::string_view piece) -> Result<std::size_t> {
       bytes += piece.size();
-      return reader->put(piece);
+      if (const auto taken = reader->put(piece); !taken) return std::unexpected(taken.error());
+      return reader->buffered_bytes();
     };
-    const auto times = co_await get_in_pieces(path, put, deadline);
+    net::ReplyMemory memory;
+    const auto times = co_await get_in_pieces(path, put, &memory, deadline);
     if (!times) co_return std::unexpected(times.error());
     std::optional<Result<T>> value;
     co_await async::run_borrowed(bytes < kLargeReplyBytes ? nullptr : pool_,
@@ -109,8 +114,7 @@ class HttpMember {
   }
 
  private:
-  Task<Result<RequestTimes>> get_in_pieces(std::string path,
-                                           std::function<Result<void>(std::string_view)> put,
+  Task<Result<RequestTimes>> get_in_pieces(std::string path, PutPiece put, net::ReplyMemory* memory,
                                            SteadyTime deadline);
   Error masked(const Error& error) const;
 

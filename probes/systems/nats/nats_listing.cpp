@@ -48,7 +48,7 @@ Warning describe_unlisted(const Error& error, const std::string& member) {
   return gap(
       GapPart::queues, GapReason::limit,
       "this server's consumers are not monitored because it has more than 50,000, or their list exceeds "
-      "128 MiB: " +
+      "128 MiB or the memory that is left for large replies: " +
           std::string(kNatsSubject.remedy),
       member);
 }

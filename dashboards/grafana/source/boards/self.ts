@@ -226,7 +226,7 @@ export const self = (rule: Find): Board => ({
         lines(
           {
             title: "HTTP clients", unit: "short",
-            is: "Connected clients, clients that were evicted or refused because of the connection limit, and clients that were disconnected for sending or reading too slowly.",
+            is: "Connected clients, clients that were evicted or refused because of the limit on connections or on request bodies, and clients that were disconnected for sending or reading too slowly.",
             absent: NO_DAEMON,
           },
           [each(daemons("quorumwatch_http_connections")), "{{instance}} connected"],
