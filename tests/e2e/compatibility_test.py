@@ -151,7 +151,9 @@ class Release:
 
         def missing():
             active = [alert["labels"] for alert in json.loads(request(f"http://{ALERTMANAGER}/api/v2/alerts"))]
-            return [labels for labels in firing if labels not in active]
+            # The daemon adds these two labels when it sends an alert.
+            stored = [{name: sent[name] for name in sent.keys() - {"fault", "daemon"}} for sent in active]
+            return [labels for labels in firing if labels not in stored]
 
         self.site.wait_for(lambda: not missing(), "the alerts to reach Alertmanager")
         self.assertEqual(self.site.stop(), 0, self.site.log())

@@ -147,7 +147,9 @@ class Teams(Watching):
                 PATIENCE,
                 lambda server=server: f"{server} fires {self.alerts(server, 'firing')}, not for {groups}",
             )
-        self.assertEqual(self.alerts("daemon", "firing"), self.alerts("prometheus", "firing"))
+        # The daemon adds this label when it sends an alert, as it does the external labels.
+        sent = [labels | {"fault": "redis jobs: consumer lag long"} for labels in self.alerts("daemon", "firing")]
+        self.assertEqual(sent, self.alerts("prometheus", "firing"))
 
     def test_each_team_is_paged_once_at_its_own_threshold(self):
         (redis,) = self.servers("redis", "--sentinels", "0", "--replicas", "0")

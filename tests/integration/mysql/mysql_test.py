@@ -43,7 +43,7 @@ class Mysql(MysqlCluster):
         sql(second, "INSERT INTO lab.t VALUES (2)")
         sql(third, "STOP REPLICA; RESET REPLICA ALL")
         sql(first, WRITE)
-        daemon.expect_text("a replication thread is stopped: .*?failed executing transaction")
+        daemon.expect_text("a replication thread is stopped: the applier is stopped: error 1062: duplicate key")
         daemon.expect_values(f'count(q_replication_lag_bytes{{member="{second}:3306"}} > 0)', 1)
         daemon.expect_values("count(q_replication_lag_seconds > 3)", 2)
         daemon.expect_values("q_replication_link_up", 0, 0)
