@@ -340,7 +340,7 @@ class Accounts(Pasting):
         for block in (block for block in ALL_BLOCKS if block.info not in in_setups):
             kind, name, *_ = block.info.split()
             call = {"sh": rf"(paste\(|BLOCKS\[)\s*\"(sh )?{name}\"", "yaml": rf"((configure|ask|printed)\(|BLOCKS\[)\s*\"(yaml )?{name}\"",
-                    "conf": rf"(admit\(|BLOCKS\[)\s*\"(conf )?{name}( [a-z.]+)?\""}[kind]
+                    "conf": rf"(admit\(|BLOCKS\[)\s*\"(conf )?{name}( [a-z.-]+)?\""}[kind]
             self.assertTrue(re.search(call, text), f"{block.where()}: nothing runs the block '{block.info}'")
 
     def test_every_system_page_is_linked(self):
