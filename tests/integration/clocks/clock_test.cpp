@@ -180,7 +180,8 @@ TEST(ClockLab, AChronydThatIsGoneIsNamedAndTheOthersStay) {
   EXPECT_EQ(series(round, "quorumwatch_clock_state", first, "state", "proved_in_sync"), 1);
   ASSERT_EQ(round.facts->unanswered.size(), 1u);
   EXPECT_EQ(round.facts->unanswered.front().error.kind(), ErrorKind::refused);
-  expect_alert(target, "QuorumwatchClockUnproved");
+  // The warning about the unproved clock is folded under this one.
+  expect_alert(target, "QuorumwatchMemberUnanswered");
 }
 
 }  // namespace

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 
+#include "probes/common/locks/lock_holders.hpp"
 #include "tests/integration/support.hpp"
 #include "tests/integration/voters.hpp"
 
@@ -43,9 +44,9 @@ TEST(EtcdLock, IsHeldByTheOldestCandidate) {
   ASSERT_TRUE(lab.run({"run", "a", "--", "etcdctl", endpoints, "elect", "jobs", "a"}));
   target.until(
       [&](const Round&) { return shell("etcdctl " + endpoints + " get --prefix jobs/").contains("\na\n"); });
-  EXPECT_EQ(holder_in(target.round()), "b");
+  EXPECT_EQ(holder_in(target.round()), short_hash("b"));
   ASSERT_TRUE(lab.run({"kill", "b", "--in-order"}));
-  const auto round = until_another(target, "b");
+  const auto round = until_another(target, short_hash("b"));
   EXPECT_EQ(value(round, "quorumwatch_leader_elections_total", "cause", "planned"), 1);
   EXPECT_EQ(value(round, "quorumwatch_lock_ttl_seconds"), 60);
   EXPECT_EQ(value(round, "quorumwatch_lock_canary_up"), 1);
