@@ -152,8 +152,8 @@ Reply http(const std::string& address, const std::string& method, const std::str
   setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
   Reply reply;
   if (connect(socket, generic(to), sizeof(to)) == 0) {
-    const auto request =
-        method + " " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
+    const auto request = method + " " + path +
+                         " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
     std::string text;
     if (send(socket, request.data(), request.size(), MSG_NOSIGNAL) == static_cast<ssize_t>(request.size())) {
       char buffer[65536];
