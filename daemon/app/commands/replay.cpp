@@ -65,14 +65,18 @@ void print_fired(const std::vector<Fired>& now, const std::optional<std::vector<
 }
 
 /// Prints one line for each request to Alertmanager.
-replay::OnAlerts request_printer(notify::Options options, const Flags& flags, std::ostream& out) {
+replay::OnAlerts request_printer(const notify::Options& options, const Flags& flags, std::ostream& out) {
   const auto print = [&out](WallTime at, const std::string& body) {
     out << fmt::format(R"({{"at":"{}","alerts":{}}})", format_time(at), body) << '\n';
   };
   auto delivery = std::make_shared<notify::SimulatedDelivery>(
-      std::move(options), notify::recorded_transport(flags.undelivered, print));
-  return [delivery](const std::vector<AlertPtr>& alerts, WallTime at, const Pipeline* started) {
-    if (started != nullptr) delivery->restart(backlog_checks(*started));
+      options, notify::recorded_transport(flags.undelivered, print));
+  const auto is_dropped = [options](Labels labels) { return !options.dress(labels); };
+  return [delivery, is_dropped](const std::vector<AlertPtr>& alerts, WallTime at, Pipeline* started) {
+    if (started != nullptr) {
+      delivery->restart(backlog_checks(*started));
+      started->engine().verdict().policy().is_dropped = is_dropped;
+    }
     delivery->publish(alerts, at);
   };
 }
@@ -215,7 +219,7 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
       err << fmt::format("quorumwatch: {}\n", options.error().message());
       return kBadUsage;
     }
-    on_alerts = request_printer(std::move(*options), flags, out);
+    on_alerts = request_printer(*options, flags, out);
   } else if (flags.json) {
     on_alerts = [&replayed](const auto& alerts, WallTime at, const Pipeline*) {
       replayed.observe(alerts, at);

@@ -18,8 +18,7 @@ inline constexpr std::size_t kMaxEvents = 100'000;
 
 /// Receives all firing and recently resolved alerts whenever the daemon would have published them, on the
 /// thread of the rules. `started` is null unless they are the first of a new process.
-using OnAlerts =
-    std::function<void(const std::vector<AlertPtr>& alerts, WallTime at, const Pipeline* started)>;
+using OnAlerts = std::function<void(const std::vector<AlertPtr>& alerts, WallTime at, Pipeline* started)>;
 
 /// One period in which an alert fired.
 struct Fired {
