@@ -147,7 +147,9 @@ std::optional<QueueUse> purpose_field(Fields& fields) {
       "purpose", choice,
       "Overrides the inferred purpose of a queue, and `parked`. Only a `work` queue needs a consumer. "
       "A `dead_letters` queue raises an alert when it keeps growing. `work` also declares that the consumer "
-      "is expected to run, so that it pages a minute after it stops. For Kafka, only `work` has an effect.");
+      "is expected to run, so that it pages when it stops, stalls or stays 15 minutes behind. For Kafka, "
+      "only `work` and "
+      "`dead_letters` have an effect.");
   for (const auto use : kPurposes) {
     if (given == purpose_name(use)) return use;
   }

@@ -124,7 +124,7 @@ def declared_pages(name):
 
 
 def declaration_problem(name, undeclared):
-    """Checks that the alert pages once its consumer is declared, and only warns before."""
+    """Checks that the alert pages once its consumer is declared, and at most warns before."""
     if any(alert["labels"]["severity"] != "warning" for alert in undeclared):
         return "pages for a consumer that is not expected to run"
     pages = declared_pages(name)
@@ -212,6 +212,8 @@ def problem(name):
         if not path(name).exists():
             return "has no recording: cause the fault, then run `tests/replay/every_alert_test.py --add RECORDING`"
     alerts = firings(name)
+    if name in SETTINGS["only_pages"]:
+        return "fires for a consumer that is not expected to run" if alerts else declaration_problem(name, alerts)
     if not alerts:
         return "does not fire on its recording"
     return (

@@ -66,18 +66,19 @@ class UntidyInstallation(unittest.TestCase):
     def test_each_broken_consumer_pages_on_time(self):
         self.assertEqual(verdict.wrong_pages_of_broken_consumers(self.alerts), [])
 
-    def test_only_irregular_habits_warn(self):
-        for name, subjects in self.warnings.items():
-            print(f"{name} warns for {', '.join(subjects)}")
-        self.assertEqual(set(self.warnings), {"ConsumerLagging", "ConsumerStalled", "ConsumerStopped"})
-        habits = {subject.partition("/")[2] for subjects in self.warnings.values() for subject in subjects}
-        self.assertEqual(habits & {"steady", "declared-job", "long-pause", "celery"}, set())
+    def test_only_leftovers_and_undeclared_rare_jobs_warn(self):
+        leftovers = [f"{target}/leftover" for target in ("jobs", "kafka", "nats", "rabbitmq", "streams")]
+        late = sorted([*leftovers, "kafka/rare-job", "rabbitmq/rare-job"])
+        self.assertEqual(self.warnings, {"ConsumerLagging": late})
 
-    def test_each_leftover_with_a_backlog_warns(self):
-        leftovers = [subject for subject in self.warnings["ConsumerStopped"] if subject.endswith("/leftover")]
-        self.assertEqual(
-            leftovers, [f"{target}/leftover" for target in ("jobs", "kafka", "nats", "rabbitmq", "streams")]
-        )
+    def test_a_leftover_warns_once_and_a_job_on_its_first_two_runs(self):
+        starts = collections.Counter(alert.subject for alert in self.alerts if not alert.pages)
+        self.assertEqual({count for (_, habit), count in starts.items() if habit == "leftover"}, {1})
+        self.assertEqual({count for (_, habit), count in starts.items() if habit == "rare-job"}, {2})
+
+    def test_each_broken_consumer_pages_once(self):
+        pages = collections.Counter(alert.subject for alert in self.alerts if alert.pages)
+        self.assertEqual(list(pages.values()), [1] * 21)
 
 
 if __name__ == "__main__":

@@ -1,5 +1,5 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
-"""Simulates a week of the healthy installation in tests/simulator/week.txt, which must send no page, and prints its warnings."""
+"""Simulates a week of the healthy installation in tests/simulator/week.txt, which must send no page and few warnings."""
 
 import collections
 import re
@@ -69,6 +69,7 @@ class Week(unittest.TestCase):
         warnings = collections.Counter(self.simulate(WEEK, interval=30))
         for (_, alert, subject), count in sorted(warnings.items()):
             print(f"{count:5} x {alert}: {subject.removeprefix('+')}")
+        self.assertLessEqual(warnings.total(), 20)
 
 
 if __name__ == "__main__":

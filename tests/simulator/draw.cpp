@@ -127,7 +127,7 @@ void add_cluster_fault(Dice& dice, Fault fault, const std::vector<Index>& member
   }
   // The failure of a part is often left alone for a while.
   if (fault.kind >= shards_degraded && fault.kind <= consumer_crawls && dice.percent(70))
-    fault.length = dice.between(400, 900);
+    fault.length = dice.between(400, 900) + (fault.kind == consumer_hung ? 500 : 0);
   if (fault.kind == partial_reply) fault.part = dice.below(3);
   if (fault.kind == replay_paused) fault.part = cluster.hosts.size() - 1;
   if (fault.kind >= consumer_stopped && fault.kind <= consumer_crawls && !cluster.stream)

@@ -15,6 +15,11 @@ void draw_kafka_escalation(Dice& dice, int second, int end, Scenario& out) {
   using enum FaultKind;
   out.clusters.push_back({.system = System::kafka, .hosts = {0, 1, 2}});
   const auto first = dice.pick({consumer_stopped, consumer_stopped, shards_degraded, shards_offline});
+  // The page about a consumer takes 5 minutes.
+  if (first == consumer_stopped) {
+    second += 90;
+    end += 90;
+  }
   add_lasting_fault(out, first, 0, kFirstFault, end);
   if (dice.percent(65))
     return add_lasting_fault(out, first == shards_degraded ? shards_offline : first, 1, second, end);
@@ -56,6 +61,7 @@ void draw_postgres_escalation(Dice& dice, int second, int end, Scenario& out) {
 /// Each restart lets a hung consumer handle one message, which is no recovery.
 void draw_futile_restarts(Dice& dice, int second, int end, Scenario& out) {
   out.clusters.push_back({.system = System::kafka, .hosts = {0, 1, 2}});
+  end += 600;  // the page takes 15 minutes
   add_lasting_fault(out, FaultKind::consumer_hung, 0, kFirstFault, end);
   add_lasting_fault(out, FaultKind::consumer_restart, 0, second, end);
   out.faults.back().on = 3;

@@ -28,6 +28,8 @@ void follow_pause(ConsumerHistory& history, const ConsumerActivity& activity, do
   // The consumer has advanced while no probe observed it, or its backlog was removed.
   const bool is_other_backlog = activity.positions.empty() || (history.pause > 0 && !continues);
   const bool has_recovered = activity.has_progressed ? !is_single_step(history, activity) : is_other_backlog;
+  const bool had_member = history.absent < kPauseBeforeRestart;
+  if (has_recovered && activity.has_progressed) history.works_without_members = !had_member;
   if (has_recovered) history.deserted = history.starved = 0;
   if (has_recovered || activity.has_progressed) history.has_left = false;
 
@@ -41,13 +43,14 @@ void follow_pause(ConsumerHistory& history, const ConsumerActivity& activity, do
   const double waited = std::min(elapsed, history.pause);
   if (!has_recovered) history.starved += activity.has_progressed ? elapsed : waited;
   if (!activity.has_members.value_or(true) && history.pause > 0) {
-    history.has_left = true;
+    history.has_left = history.has_left || had_member;
     history.deserted += waited;
   }
 }
 
 void follow_connection(ConsumerHistory& history, const ConsumerActivity& activity, double elapsed) {
   history.absent = activity.has_members.value_or(false) ? 0 : history.absent + elapsed;
+  if (activity.has_members.value_or(false)) history.works_without_members = false;
   history.connected += elapsed;
   history.has_worked = history.has_worked || activity.has_progressed;
   if (history.absent > std::min(kLongestDeployment, history.connected / 2) ||
@@ -73,21 +76,29 @@ void follow_progress(ConsumerHistory& history, const ConsumerActivity& activity,
   history.has_recurred = history.has_recurred || history.known >= kQualifyingHour;
 }
 
+void follow_lag(ConsumerHistory& history, const ConsumerActivity& activity, double elapsed) {
+  // The lag may be unknown, or a lower bound that has started again with a new probe.
+  const double lag = std::max(activity.least_lag, history.pause);
+  history.cleared.follow(lag, history.known && history.idle < kPauseBeforeRestart, elapsed);
+  history.trend.follow(lag, activity.backlog, activity.has_progressed, elapsed);
+}
+
 ConsumerHistory followed(ConsumerHistory history, const ConsumerActivity& activity, double elapsed) {
   history.key = activity.key;
   history.is_named = activity.is_named;
-  history.window = seconds(activity.window);
+  history.window = activity.window;
   history.unlisted.reset();
   follow_pause(history, activity, elapsed);
   follow_connection(history, activity, elapsed);
   follow_progress(history, activity, elapsed);
+  follow_lag(history, activity, elapsed);
   return history;
 }
 
 void keep_unlisted(ConsumerHistory history, double elapsed, std::vector<ConsumerHistory>& into) {
   history.unlisted = history.unlisted.value_or(0) + elapsed;
   const bool is_in_use = history.is_steady || history.has_recurred;
-  if (history.unlisted < (is_in_use ? kKeptIfInUse : kKeptOtherwise)) into.push_back(history);
+  if (history.unlisted < (is_in_use ? kKeptIfInUse : kKeptOtherwise)) into.push_back(std::move(history));
 }
 
 ConsumerHistories share_histories(std::vector<ConsumerHistory> histories) {

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/alerting/health/lag_history.hpp"
 #include "daemon/core/model/consumer_activity.hpp"
 #include "daemon/core/model/labels.hpp"
 
@@ -14,6 +15,9 @@ namespace qw::health {
 /// What the daemon has observed of one consumer. It is saved with the alerts. All times are seconds in which
 /// the consumer was listed, so the daemon's downtime counts for nothing.
 struct ConsumerHistory {
+  /// The longest time that is stored. A longer one would overflow the start of a problem.
+  static constexpr double kLongAgo = 1e9;
+
   std::uint64_t key = 0;  ///< consumer_key()
 
   // Once true, these stay true.
@@ -24,7 +28,7 @@ struct ConsumerHistory {
   // The hours that are not complete yet.
   double connected = 0;
   bool has_worked = false;       ///< while it was connected
-  double absent = 0;             ///< since it last had a member
+  double absent = kLongAgo;      ///< since it last had a member
   std::optional<double> active;  ///< since its progress became regular
   std::optional<double> known;   ///< since its first progress
   double idle = 0;               ///< since its last progress
@@ -34,14 +38,18 @@ struct ConsumerHistory {
   std::uint64_t position = 0;  ///< where that pause began
   double deserted = 0;         ///< without progress and without members
   double starved = 0;          ///< without more than a single step after a restart or a long pause
-  bool has_left = false;       ///< since its last progress
+  bool has_left = false;       ///< its members have left since its last progress
+  /// It has made progress although no member had been seen for some time, like a job that assigns its own
+  /// partitions. The next member ends that.
+  bool works_without_members = false;
 
-  // Of the latest listing, and not saved.
+  ClearedLags cleared = {};
+
+  // Of the latest listings, and not saved.
+  LagTrend trend = {};
   bool is_named = false;
-  double window = 0;
+  Nanoseconds window{};
   std::optional<double> unlisted = 0;  ///< unset while it is listed
-
-  bool is_observed_to_run() const { return is_steady || is_regular || is_named; }
 };
 
 /// The histories of one target, sorted by key. They are immutable, so a worker may save them.

@@ -1,7 +1,6 @@
 #include "daemon/alerting/health/excuses.hpp"
 
 #include <algorithm>
-#include <array>
 #include <span>
 #include <utility>
 
@@ -108,6 +107,13 @@ std::optional<Excuse> excuse_by_cause(const Sample* symptom, const Problem& prob
   return Excuse{.patience = is_catching_up(symptom, problem, diagnosis) ? kWaitForCatchUp : kWaitForCause};
 }
 
+bool has_page_of_consumer(const Problem& lag, const Episodes& own, const Policy& policy) {
+  const auto pages = own.find({Group::consumer, identity_of(lag)});
+  return pages != own.end() && std::ranges::any_of(pages->second.problems, [&](const Problem& page) {
+           return is_sent_for(&page, *lag.code, policy);
+         });
+}
+
 /// After a restart, the alert of a cause continues before a diagnosis has listed its symptoms again.
 bool awaits_restored_cause(const Problem& problem, const Diagnosis& diagnosis, const Policy& policy) {
   const auto member = problem.labels.get("member");
@@ -123,15 +129,8 @@ bool awaits_restored_cause(const Problem& problem, const Diagnosis& diagnosis, c
 }
 
 bool has_alert_of_status(const Problem& problem, const Episodes& own, const Policy& policy) {
-  using enum ProblemCode;
-  if (problem.implied_by == ConsumerStatus::stopped || problem.implied_by == ConsumerStatus::stalled) {
-    return std::ranges::any_of(
-        std::array{consumer_stopped, consumer_hung, consumer_inactive, consumer_stalled},
-        [&](ProblemCode code) {
-          return code != problem.code->id &&
-                 is_sent_for(find_beside(own, code, problem, problem.labels), *problem.code, policy);
-        });
-  }
+  if (!problem.implied_by) return false;
+  if (has_page_of_consumer(problem, own, policy)) return true;
   constexpr std::pair<ConsumerStatus, std::string_view> kRules[] = {
       {ConsumerStatus::poison, "QuorumwatchConsumerPoisoned"},
       {ConsumerStatus::unattended, "QuorumwatchQueueUnattended"},

@@ -4,11 +4,11 @@
 #include <vector>
 
 #include "daemon/alerting/causes/cause.hpp"
+#include "daemon/alerting/health/consumer_history.hpp"
 #include "daemon/alerting/health/episode.hpp"
 #include "daemon/alerting/health/judgement.hpp"
 #include "daemon/core/model/clock_profiles.hpp"
 #include "daemon/core/model/consumers.hpp"
-#include "daemon/core/model/stalled_owners.hpp"
 #include "daemon/core/model/tuning.hpp"
 
 /// Finders state and word what one round shows. They have no timers and ignore each other's alerts. Each is
@@ -34,19 +34,22 @@ void find_member_problems(Survey& survey, Memory& memory);
 void find_unavailable_resources(Survey& survey);
 /// Lag, under-replicated partitions and replication slots.
 void find_replication_problems(Survey& survey, Memory& memory);
-/// Thousands of consumers can fail at once, so this leaves the texts to describe_consumer_problems().
+/// Blocked and slow consumers, and retention. find_late_consumers() finds the rest. Thousands of consumers
+/// can fail at once, so this leaves the texts to describe_consumer_problems().
 void find_consumer_problems(Survey& survey);
 /// Those of the consumer that `labels` name, or else of the target.
 Thresholds thresholds_of(const Survey& survey, const auto& labels) {
   const auto& tuning = survey.round().tuning;
-  return tuning ? tuning->thresholds_of(labels.get("consumer_group"), labels.get("topic")) : Thresholds();
+  return tuning ? tuning->thresholds_of(labels.get("consumer_group"), labels.get("topic"),
+                                        survey.round().facts->traits.consumers.window)
+                : Thresholds();
 }
 /// The labels that name the consumer of a sample.
 Labels consumer_of(const Sample* sample);
 /// A queue that the latest listing lacks keeps its last status for a while, which is no observation.
 bool is_status_remembered(Survey& survey, const Labels& consumer);
 /// Call it after cap_problems().
-void describe_consumer_problems(Survey& survey);
+void describe_consumer_problems(Survey& survey, const ConsumerHistories& histories);
 void find_clock_problems(Survey& survey);
 void find_packet_loss(Survey& survey);
 /// Texts for the alerts whose rule reads a measurement.

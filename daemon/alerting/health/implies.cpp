@@ -34,6 +34,7 @@ bool implies(const Code& reported, const Code& other) {
   static constexpr CodeSet kShardsOffline = {slots_unserved, partitions_leaderless, shards_leaderless,
                                              ranges_unavailable};
   static constexpr CodeSet kNoFailover = {failover_quorum_lost, sentinels_unreachable, sentinels_in_tilt};
+  static constexpr CodeSet kLateConsumer = {consumer_stopped, consumer_hung, consumer_lag_long};
 
   static constexpr Implication kImplications[] = {
       {kOutage, kSymptoms},
@@ -51,6 +52,7 @@ bool implies(const Code& reported, const Code& other) {
       {kShardsOffline, {under_min_isr}},
 
       {kNoFailover, kNoFailover},
+      {kLateConsumer, kLateConsumer},
 
       {{split_brain, identity_split}, {isolated_leader}},
 

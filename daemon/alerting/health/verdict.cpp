@@ -5,10 +5,10 @@
 #include <tuple>
 
 #include "daemon/alerting/health/cause_survey.hpp"
-#include "daemon/alerting/health/consumer_pages.hpp"
 #include "daemon/alerting/health/description.hpp"
 #include "daemon/alerting/health/excuses.hpp"
 #include "daemon/alerting/health/invariants.hpp"
+#include "daemon/alerting/health/late_consumers.hpp"
 #include "daemon/alerting/health/member_states.hpp"
 #include "daemon/alerting/health/waits.hpp"
 #include "daemon/core/base/log.hpp"
@@ -262,12 +262,12 @@ bool Verdict::on_round(const Round& round) {
   const bool is_relieved = self.policy.is_relieved && self.policy.is_relieved(round.target);
   if (is_relieved) target.memory.failed_rounds = 0;
   find_problems(survey, target.memory);
-  find_consumer_pages(survey, target.consumers, *target.episodes, self.policy);
+  find_late_consumers(survey, target.consumers, *target.episodes);
   demote_unused_consumers(survey, target.consumers, *target.episodes);
   if (target.gauges.set_consumers(find_consumers_in_use(survey, target.consumers)))
     self.unpublished.insert(round.target);
   cap_problems(survey.found(), *target.episodes, self.policy);
-  describe_consumer_problems(survey);
+  describe_consumer_problems(survey, target.consumers);
   if (round.success) target.clock = &clock_profile(round.facts->traits.clock_profile);
   self.blindness.observe(survey);
   target.members = self.causes.empty() && self.of_causes().episodes->empty() ? Members() : members_in(survey);

@@ -6,12 +6,15 @@
 #include <array>
 #include <cmath>
 #include <iterator>
+#include <span>
 
 #include "daemon/core/base/text.hpp"
 
 namespace qw::rules {
 namespace {
 
+/// After these fields follow the peak of the current lag, and the length and age of each cleared lag. Release
+/// 0.7.0 wrote none of those.
 constexpr std::size_t kHistoryFields = 11;
 
 enum HistoryFlag : std::uint8_t {
@@ -22,6 +25,7 @@ enum HistoryFlag : std::uint8_t {
   kLeftFlag = 16,
   kActiveFlag = 32,
   kKnownFlag = 64,
+  kWithoutMembersFlag = 128,
 };
 
 void pack_history(const health::ConsumerHistory& history, std::string& into) {
@@ -29,12 +33,36 @@ void pack_history(const health::ConsumerHistory& history, std::string& into) {
   const auto flags = flag(history.is_steady, kSteadyFlag) | flag(history.is_regular, kRegularFlag) |
                      flag(history.has_recurred, kRecurredFlag) | flag(history.has_worked, kWorkedFlag) |
                      flag(history.has_left, kLeftFlag) | flag(history.active.has_value(), kActiveFlag) |
-                     flag(history.known.has_value(), kKnownFlag);
+                     flag(history.known.has_value(), kKnownFlag) |
+                     flag(history.works_without_members, kWithoutMembersFlag);
   fmt::format_to(std::back_inserter(into), "{} {} {}", history.key, flags, history.position);
-  for (const double time : {history.pause, history.deserted, history.connected, history.absent, history.idle,
-                            history.active.value_or(0), history.known.value_or(0), history.starved})
+  const auto add = [&into](double time) {
     fmt::format_to(std::back_inserter(into), " {}", std::llround(time));
+  };
+  for (const double time :
+       {history.pause, history.deserted, history.connected, history.absent, history.idle,
+        history.active.value_or(0), history.known.value_or(0), history.starved, history.cleared.peak})
+    add(time);
+  for (const auto& lag : history.cleared.kept) {
+    add(lag.length);
+    add(lag.age);
+  }
   into += '\n';
+}
+
+double stored_seconds(std::uint64_t whole) {
+  return std::min(static_cast<double>(whole), health::ConsumerHistory::kLongAgo);
+}
+
+health::ClearedLags unpack_cleared(std::span<const std::string_view> fields) {
+  const auto time = [&fields](std::size_t index) {
+    return stored_seconds(parse_uint64(fields[index]).value_or(0));
+  };
+  health::ClearedLags out;
+  if (!fields.empty()) out.peak = time(0);
+  for (std::size_t i = 1; i + 1 < fields.size() && out.kept.size() < health::ClearedLags::kMaxKept; i += 2)
+    out.kept.push_back({.length = time(i), .age = time(i + 1)});
+  return out;
 }
 
 std::optional<health::ConsumerHistory> unpack_history(std::string_view line) {
@@ -49,23 +77,24 @@ std::optional<health::ConsumerHistory> unpack_history(std::string_view line) {
   const auto [key, flags, position, pause, deserted, connected, absent, idle, active, known, starved] =
       numbers;
   const auto has = [&numbers](HistoryFlag flag) { return (numbers[1] & flag) != 0; };
-  // A longer time would overflow the start of a problem.
-  const auto time = [](std::uint64_t whole) { return std::min(static_cast<double>(whole), 1e9); };
-  return health::ConsumerHistory{.key = key,
-                                 .is_steady = has(kSteadyFlag),
-                                 .is_regular = has(kRegularFlag),
-                                 .has_recurred = has(kRecurredFlag),
-                                 .connected = time(connected),
-                                 .has_worked = has(kWorkedFlag),
-                                 .absent = time(absent),
-                                 .active = has(kActiveFlag) ? std::optional(time(active)) : std::nullopt,
-                                 .known = has(kKnownFlag) ? std::optional(time(known)) : std::nullopt,
-                                 .idle = time(idle),
-                                 .pause = time(pause),
-                                 .position = position,
-                                 .deserted = time(deserted),
-                                 .starved = time(starved),
-                                 .has_left = has(kLeftFlag)};
+  return health::ConsumerHistory{
+      .key = key,
+      .is_steady = has(kSteadyFlag),
+      .is_regular = has(kRegularFlag),
+      .has_recurred = has(kRecurredFlag),
+      .connected = stored_seconds(connected),
+      .has_worked = has(kWorkedFlag),
+      .absent = stored_seconds(absent),
+      .active = has(kActiveFlag) ? std::optional(stored_seconds(active)) : std::nullopt,
+      .known = has(kKnownFlag) ? std::optional(stored_seconds(known)) : std::nullopt,
+      .idle = stored_seconds(idle),
+      .pause = stored_seconds(pause),
+      .position = position,
+      .deserted = stored_seconds(deserted),
+      .starved = stored_seconds(starved),
+      .has_left = has(kLeftFlag),
+      .works_without_members = has(kWithoutMembersFlag),
+      .cleared = unpack_cleared(std::span(fields).subspan(kHistoryFields))};
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 
 #include "daemon/alerting/rules/saved_consumers.hpp"
 #include "daemon/alerting/rules/saved_problems.hpp"
@@ -35,6 +36,53 @@ void replace_removed_codes(SavedRule& problems) {
     const auto* const removed =
         std::ranges::find(kRemovedCodes, record.labels.get("alertname"), &RemovedCode::name);
     if (removed != std::end(kRemovedCodes)) give_successor(record, removed->successor);
+  }
+}
+
+/// Up to 0.7.0, the alerts of these pages also had a warning level, with a code of its own.
+struct RemovedWarning {
+  std::string_view name;
+  ProblemCode page;
+};
+constexpr RemovedWarning kRemovedWarnings[] = {{"consumer_inactive", ProblemCode::consumer_stopped},
+                                               {"consumer_stalled", ProblemCode::consumer_hung}};
+
+/// The stored problem waits again, and is reported once a probe finds that the consumer is late.
+void continue_as_lag_warning(ActiveAlert& record) {
+  record.labels.set("alertname", health::code_of(ProblemCode::consumer_lagging).name);
+  record.labels.set("status", "");
+  record.annotations.set("reported", "");
+  record.annotations.set("metric", metric::kConsumerLagSeconds);
+}
+
+bool is_page(const ActiveAlert& alert) {
+  return health::severity_of_label(alert.labels.get("severity")) == health::Severity::critical;
+}
+
+/// A warning that an override has made a page continues as that page.
+void replace_removed_warning(const RemovedWarning& removed, const SavedState& state, SavedRule& problems) {
+  const auto& page = health::code_of(removed.page);
+  const auto consumer_of = [](const ActiveAlert& alert) {
+    return std::tuple(alert.system, alert.target,
+                      consumer_key(alert.labels.get("consumer_group"), alert.labels.get("topic")));
+  };
+  std::set<std::tuple<std::string, std::string, std::uint64_t>> raised;
+  for (const auto& saved : state.rules) {
+    if (saved.rule != page.alert) continue;
+    for (const auto& alert : saved.alerts) {
+      if (alert.state == AlertState::firing && is_page(alert)) raised.insert(consumer_of(alert));
+    }
+  }
+  for (const auto& record : problems.alerts) {
+    if (record.labels.get("alertname") == page.name) raised.erase(consumer_of(record));
+  }
+  for (auto& record : problems.alerts) {
+    if (record.labels.get("alertname") != removed.name) continue;
+    if (raised.contains(consumer_of(record))) {
+      record.labels.set("alertname", page.name);
+    } else {
+      continue_as_lag_warning(record);
+    }
   }
 }
 
@@ -86,10 +134,14 @@ void add_problems_of_alerts(const SavedState& state, const RuleEngine& engine, c
     for (const auto* code : codes_of(*rule)) {
       const bool is_saved = has_problems && (!code->is_measured() || saved_codes.contains(code->name));
       if (is_saved || (is_removed && code->id != removed->successor)) continue;
+      const bool may_be_removed_warning =
+          print_labels_of(*rule) != saved.labels &&
+          std::ranges::count(kRemovedWarnings, code->id, &RemovedWarning::page) > 0;
       for (const auto& alert : saved.alerts) {
         if (alert.state == AlertState::inactive) continue;
         problems.alerts.push_back(pack_problem_of(alert, *code, added, state.at));
         if (is_removed) give_successor(problems.alerts.back(), code->id);
+        if (may_be_removed_warning && !is_page(alert)) continue_as_lag_warning(problems.alerts.back());
       }
     }
   }
@@ -124,6 +176,7 @@ void migrate_state(SavedState& state, const RuleEngine& engine, const GroupSetti
   auto& problems = *std::ranges::find(state.rules, kProblemsRule, &SavedRule::rule);
 
   replace_removed_codes(problems);
+  for (const auto& removed : kRemovedWarnings) replace_removed_warning(removed, state, problems);
   add_problems_of_alerts(state, engine, settings, has_problems, problems);
   add_histories_of_pages(state, problems);
 }

@@ -26,7 +26,7 @@ inline std::uint64_t consumer_key(std::string_view group, std::string_view topic
 /// `series_limit` too. A consumer that could not be measured has none.
 struct ConsumerActivity {
   std::uint64_t key = 0;            ///< consumer_key()
-  std::optional<bool> has_members;  ///< unset if the server does not show them
+  std::optional<bool> has_members;  ///< unset if the server does not show them, or none ever joined
   bool has_progressed = false;      ///< since the previous listing
   bool has_grown = false;           ///< the backlog is larger than in the previous listing
   /// The server shows neither consumers nor progress, and the target names the queue.
@@ -37,6 +37,7 @@ struct ConsumerActivity {
   Nanoseconds pause{};
   /// In seconds: the lower end of the lag's range. The exported error is that of its wider side.
   double least_lag = 0;
+  std::uint64_t backlog = 0;  ///< in messages
   /// Identifies where the consumer stands in each partition with a backlog, the longest pause first. With
   /// these, the verdict continues a pause that began before the probe was created.
   std::vector<std::uint64_t> positions;

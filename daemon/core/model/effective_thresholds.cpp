@@ -11,6 +11,7 @@
 
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/consumers.hpp"
+#include "daemon/core/model/facts.hpp"
 
 namespace qw {
 namespace {
@@ -35,12 +36,14 @@ std::string describe_level(ThresholdLevel level, std::string_view entry_path) {
 }
 
 /// `entry` may be null.
-EffectiveThreshold threshold_of_entry(const Tuning& tuning, const ConsumerTuning* entry, Threshold which) {
-  const auto set = entry != nullptr ? entry->thresholds.over(tuning.thresholds, ThresholdLevel::consumer)
-                                    : tuning.thresholds;
+EffectiveThreshold threshold_of_entry(const Tuning& tuning, const ConsumerTuning* entry, Threshold which,
+                                      Nanoseconds window = {}) {
+  const auto set = tuning.thresholds_of(entry, window);
   const auto path = entry != nullptr ? path_of_entry(tuning, *entry) : "";
   EffectiveThreshold out{.value = set.effective(which), .origin = describe_level(set.level_of(which), path)};
   if (which == Threshold::no_leader && !set[which]) out.origin = "derived from the system's failover time";
+  if (which == Threshold::consumer_lag_critical && set.has_default_of_work())
+    out.origin = fmt::format("built-in default for the purpose set in {}", path);
   for (const auto& [warning, critical] : kLagThresholds) {
     if (critical != which || !set.is_raised(critical)) continue;
     out.origin =
@@ -62,10 +65,10 @@ void add_threshold_row(const ThresholdSpec& spec, EffectiveThreshold threshold,
 using ConsumersByEntry = std::map<const ConsumerTuning*, std::set<std::string>>;
 
 void add_consumer_rows(const Tuning& tuning, const ThresholdSpec& spec, const ConsumersByEntry& by_entry,
-                       std::vector<ThresholdRow>& rows) {
+                       Nanoseconds window, std::vector<ThresholdRow>& rows) {
   std::map<std::pair<double, std::string>, std::set<std::string>> by_value;
   for (const auto& [entry, names] : by_entry) {
-    const auto threshold = threshold_of_entry(tuning, entry, spec.threshold);
+    const auto threshold = threshold_of_entry(tuning, entry, spec.threshold, window);
     by_value[{threshold.value, threshold.origin}].insert(names.begin(), names.end());
   }
   if (by_value.empty())
@@ -142,7 +145,8 @@ TargetThresholds thresholds_in(const Round& round) {
   for (const auto& spec : threshold_specs()) {
     if (!threshold_applies(spec.threshold, round.target.system)) continue;
     const auto& of_consumers = spec.threshold == Threshold::rebalances ? of_groups : of_topics;
-    add_consumer_rows(tuning, spec, spec.per_consumer ? of_consumers : whole_target, out.rows);
+    add_consumer_rows(tuning, spec, spec.per_consumer ? of_consumers : whole_target,
+                      round.facts->traits.consumers.window, out.rows);
   }
   if (!round.success) return out;
   for (const auto& entry : tuning.consumers) {

@@ -52,8 +52,6 @@ enum class ProblemCode : std::uint8_t {
   slot_holds_log,
   consumer_stopped,
   consumer_hung,
-  consumer_inactive,
-  consumer_stalled,
   consumer_blocked,
   consumer_slow,
   consumer_lag_long,

@@ -8,8 +8,10 @@
 #include <utility>
 
 #include "daemon/core/base/duration.hpp"
+#include "daemon/core/model/consumer_activity.hpp"
 #include "daemon/core/model/fact_members.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/core/model/queue_facts.hpp"
 
 namespace qw {
 namespace {
@@ -45,7 +47,8 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
     {.threshold = Threshold::consumer_lag,
      .key = "consumer_lag",
      .alert = "QuorumwatchConsumerLagging",
-     .doc = "Consumer lag above which QuorumwatchConsumerLagging warns.",
+     .doc = "Consumer lag above which QuorumwatchConsumerLagging warns. If it is not set, a longer "
+            "`consumer_window` and the usual lag of a scheduled job extend the default.",
      .metric = metric::kConsumerLagSeconds,
      .family = threshold_family(metric::kThresholdConsumerLagSeconds,
                                 "Warning threshold for consumer lag. Absent unless configured.",
@@ -55,14 +58,16 @@ constexpr std::array<ThresholdSpec, kThresholds> kThresholdSpecs{{
     {.threshold = Threshold::consumer_lag_critical,
      .key = "consumer_lag_critical",
      .alert = "QuorumwatchConsumerLagLong",
-     .doc = "Consumer lag above which QuorumwatchConsumerLagLong pages, or `never`, which is the default. A "
-            "higher "
-            "`consumer_lag` at a more specific level raises it to twice that value.",
+     .doc =
+         "Consumer lag above which QuorumwatchConsumerLagLong pages, or `never`. The default is `never`, "
+         "except with `purpose: work`: there it is 15 minutes or a longer `consumer_window`, and starts no "
+         "page while the lag or the backlog falls. A higher `consumer_lag` at a more specific level raises "
+         "it to twice that value.",
      .metric = metric::kConsumerLagSeconds,
-     .family =
-         threshold_family(metric::kThresholdConsumerLagCriticalSeconds,
-                          "Critical threshold for consumer lag; +Inf if disabled. Absent unless configured.",
-                          "consumer_group topic"),
+     .family = threshold_family(metric::kThresholdConsumerLagCriticalSeconds,
+                                "Critical threshold for consumer lag; +Inf if disabled. Absent unless it is "
+                                "configured, or the consumer has `purpose: work`.",
+                                "consumer_group topic"),
      .fallback = std::nullopt,
      .per_consumer = true},
     {.threshold = Threshold::retention_margin,
@@ -183,6 +188,15 @@ bool Thresholds::is_raised(Threshold critical) const {
   return false;
 }
 
+Thresholds Thresholds::for_work(Nanoseconds window) const {
+  if ((*this)[Threshold::consumer_lag_critical]) return *this;
+  const double least = seconds(kLongestConsumerPause), warning = effective(Threshold::consumer_lag);
+  Thresholds out = *this;
+  out[Threshold::consumer_lag_critical] = std::max(seconds(window), warning > least ? 2 * warning : least);
+  out.has_default_of_work_ = true;
+  return out;
+}
+
 bool ConsumerTuning::matches(std::string_view group, std::string_view topic_name) const {
   const auto name = group.empty() ? topic_name : group;
   return !name.empty() && (!match || match->matches(name)) &&
@@ -199,9 +213,10 @@ const ConsumerTuning* Tuning::find(std::string_view group, std::string_view topi
   return found == consumers.end() ? nullptr : &*found;
 }
 
-Thresholds Tuning::thresholds_of(std::string_view group, std::string_view topic) const {
-  const auto* entry = find(group, topic);
-  return entry != nullptr ? entry->thresholds.over(thresholds, ThresholdLevel::consumer) : thresholds;
+Thresholds Tuning::thresholds_of(const ConsumerTuning* entry, Nanoseconds window) const {
+  if (entry == nullptr) return thresholds;
+  const auto set = entry->thresholds.over(thresholds, ThresholdLevel::consumer);
+  return entry->purpose == QueueUse::work ? set.for_work(entry->window.value_or(window)) : set;
 }
 
 void Tuning::add_labels(const MetricFamily& family, Labels& to) const {

@@ -81,6 +81,10 @@ class Thresholds {
   ThresholdLevel level_of(Threshold which) const { return levels_[static_cast<std::size_t>(which)]; }
   /// Whether over() has raised this critical threshold.
   bool is_raised(Threshold critical) const;
+  /// These thresholds for a consumer with `purpose: work`, whose lag pages even if no level says when.
+  Thresholds for_work(Nanoseconds window) const;
+  /// Whether for_work() has supplied `consumer_lag_critical`.
+  bool has_default_of_work() const { return has_default_of_work_; }
   bool operator==(const Thresholds&) const = default;
 
  private:
@@ -88,6 +92,7 @@ class Thresholds {
   std::array<ThresholdLevel, kThresholds> levels_{};
   /// The critical thresholds before over() raised them. They apply again below a lower warning threshold.
   std::array<std::optional<double>, kLagThresholds.size()> unraised_;
+  bool has_default_of_work_ = false;
 };
 
 /// One entry of `consumers`.
@@ -117,7 +122,11 @@ struct Tuning {
 
   /// The first entry that matches, or null. `topic` is empty for a series about the whole group.
   const ConsumerTuning* find(std::string_view group, std::string_view topic) const;
-  Thresholds thresholds_of(std::string_view group, std::string_view topic) const;
+  /// `window` is the target's `consumer_window`. `entry` may be null.
+  Thresholds thresholds_of(const ConsumerTuning* entry, Nanoseconds window) const;
+  Thresholds thresholds_of(std::string_view group, std::string_view topic, Nanoseconds window = {}) const {
+    return thresholds_of(find(group, topic), window);
+  }
   /// Adds the configured labels that a series of this family does not have yet.
   void add_labels(const MetricFamily& family, Labels& to) const;
 };

@@ -71,7 +71,7 @@ void update_activity(const Group& group, Consumer& consumer, ConsumerWindow wind
                             .has_members = std::nullopt,
                             .window = window.length,
                             .positions = {}};
-  if (group.members_known()) activity.has_members = !group.has_no_members();
+  if (group.members_known() && !group.never_joined) activity.has_members = !group.has_no_members();
   std::uint64_t backlog = 0;
   const Place* longest = nullptr;
   for (const auto& place : consumer.places) {
@@ -88,7 +88,7 @@ void update_activity(const Group& group, Consumer& consumer, ConsumerWindow wind
 
   activity.has_progressed = std::exchange(consumer.has_committed, false);
   activity.has_grown = backlog > consumer.backlog;
-  consumer.backlog = backlog;
+  activity.backlog = consumer.backlog = backlog;
   consumer.activity = std::move(activity);
 }
 

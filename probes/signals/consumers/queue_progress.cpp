@@ -187,7 +187,7 @@ ConsumerStatus QueueProgress::evaluate_waiting(const Backlog& backlog, Nanosecon
 bool QueueProgress::has_stopped(Nanoseconds window) const {
   if (frozen() >= window) return true;
   if (last_.oldest >= window && !abandoned_ && !is_within(moved_at_, window)) return true;
-  // The default window is as long as the `for` of QuorumwatchConsumerStopped, which then does the waiting.
+  // A client that fetches or holds messages may only be pausing, and so may one with a window of its own.
   const bool waits = polled_ || last_.unacknowledged.value_or(0) > 0 || window != ConsumerDetail().window;
   return !waits && frozen() > Nanoseconds{};
 }
@@ -229,17 +229,21 @@ ConsumerActivity QueueProgress::activity() const {
     return out;
   }
   out.pause = frozen();
+  const auto oldest = age();
+  out.least_lag = seconds(std::max(Nanoseconds{}, oldest.value - oldest.error.value_or(Nanoseconds{})));
+  out.backlog = due();
   if (out.pause > Nanoseconds{} || !moved_at_)
     out.positions = {mix_hash(last_.lineage, last_.done.value_or(last_.floor.value_or(0)))};
   return out;
 }
 
-std::optional<QueueProgress::Pace> QueueProgress::pace() const {
+std::optional<MessageRates> QueueProgress::pace() const {
   const double over = seconds(now() - older_.at);
   if (!last_.done || !last_.counted || over <= 0) return std::nullopt;
   const auto out = out_ - older_.out;
-  return Pace{.in = static_cast<double>(rise_of(older_.depth, out + depth())) / over,
-              .out = static_cast<double>(out) / over};
+  return MessageRates{.in = static_cast<double>(rise_of(older_.depth, out + depth())) / over,
+                      .out = static_cast<double>(out) / over,
+                      .seconds = over};
 }
 
 }  // namespace qw::signals

@@ -5,6 +5,7 @@
 #include "daemon/core/model/queue_facts.hpp"
 #include "probes/signals/common/position_history.hpp"
 #include "probes/signals/common/rhythm.hpp"
+#include "probes/signals/consumers/catch_up.hpp"
 #include "probes/signals/consumers/consumer_window.hpp"
 #include "probes/signals/consumers/oldest_message.hpp"
 #include "probes/signals/consumers/queue_failures.hpp"
@@ -39,12 +40,8 @@ class QueueProgress {
     std::optional<Nanoseconds> error;  ///< nullopt: the value is a lower bound
   };
   Age age() const;
-  /// Messages a second, over one window or two.
-  struct Pace {
-    double in, out;
-  };
-  /// Nullopt if the system does not count them.
-  std::optional<Pace> pace() const;
+  /// Over one window or two. Nullopt if the system does not count messages.
+  std::optional<MessageRates> pace() const;
 
  private:
   using Step = QueueFailures::Step;

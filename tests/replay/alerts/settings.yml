@@ -4,8 +4,10 @@ thresholds: {consumer_lag: 20s, consumer_lag_critical: 30s, leader_stalled: 10s,
 without_for: [ConsumerSlow, DeadLettersPileUp, FlowControl, TcpRetransmits]
 # The recordings of these warnings also show a cause, which would fold them. They are replayed as pages, and shown as warnings.
 folded: [ClockOutlier, ClockStepped, HeavyPacketLoss, MemberNotServing, PacketLoss, PartitionWithoutQuorum, RoundTripSlow, ServiceSlow, TcpRetransmits]
-# These page only for a consumer that is expected to run, and otherwise warn. The value is the Kafka target of the recording.
+# These page only for a consumer that is expected to run. The value is the Kafka target of the recording.
 of_expected_consumers: {ConsumerStalled: lab, ConsumerStopped: lab, MessagesLost: lab, RetentionOvertakes: events}
+# Of those, these have no warning for other consumers.
+only_pages: [ConsumerStalled, ConsumerStopped]
 # Alerts that are rendered from a recording in ../multi_host: the fault, and the host of the daemon.
 multi_host:
   DiskFault: [disk-full, monitor]

@@ -13,7 +13,6 @@ enum class Exception : std::uint8_t {
   warning_waits_for_cause,
   repeated_isolation,
   slow_path_needs_history,
-  consumer_catches_up,
   outage_joins_timeouts,
   split_brain_joins_isolation,
   silence_outlasts_page,
@@ -48,7 +47,6 @@ inline constexpr std::array kExceptions{
   QW_EXCEPTION(warning_waits_for_cause, "A warning may wait 5.5 minutes for the alert of a cause."),
   QW_EXCEPTION(repeated_isolation, "If all clusters vanish together again and again, a page may come five minutes later."),
   QW_EXCEPTION(slow_path_needs_history, "A slow path is reported only if the daemon has measured it while it was fast."),
-  QW_EXCEPTION(consumer_catches_up, "The pauses of a consumer do not add up if it empties its backlog between them."),
   // Worse harm does not ring the pager.
   QW_EXCEPTION(outage_joins_timeouts, "An outage may join a page that began while any probe of the daemon timed out."),
   QW_EXCEPTION(split_brain_joins_isolation, "A split brain of Redis may join the page about its isolated primary."),

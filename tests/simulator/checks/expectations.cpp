@@ -87,27 +87,21 @@ std::vector<Promise> promises_for_consumer(const Run& run, Index cluster, Index 
   using enum Harm;
   const auto plan = run.scenario.clusters[cluster].consumers()[consumer];
   const auto expected = when_expected(run, cluster, consumer);
-  const int lag_limit = run.scenario.lag_limit;
-  const bool has_members = plan.client == Client::group;
-  const std::vector<std::string_view> stopped{"ConsumerStopped"}, stalled{"ConsumerStalled"},
-      either{"ConsumerStalled", "ConsumerStopped"};
+  const int default_limit = plan.is_work ? std::max(kWaitWithoutProgress, plan.window) : 0;
+  const int lag_limit = run.scenario.lag_limit > 0 ? run.scenario.lag_limit : default_limit;
+  // An undeclared job warns once its lag is half as long again as usual. It clears its backlog within a
+  // minute.
+  const bool is_job = !plan.is_declared() && plan.rests > 0 && plan.rests != kForever;
+  const int late = std::max({600, plan.window, is_job ? (plan.rests + 60) * 3 / 2 : 0});
 
   // clang-format off
   std::vector<Promise> out;
-  if (has_members && plan.is_declared())
-    out.push_back({.harm = stopped_consumer, .alerts = stopped, .onset = plan.window, .least = 60, .most = 60});
-  if (has_members && !plan.is_declared())
-    out.push_back({.harm = stopped_consumer, .alerts = stopped, .unbroken = kWaitWithoutMembers, .from = expected.connected});
-  // A declared consumer that has stopped keeps its own wait, which ends a minute after its window.
-  out.push_back({.harm = stuck_consumer, .alerts = either, .unbroken = std::max(kWaitWithoutProgress, plan.window + 60), .from = expected.certainly});
-
-  // Whatever the consumer's habits are, a status or its lag raises a warning.
-  out.push_back({.harm = stuck_consumer, .is_page = false, .alerts = {"ConsumerLagging"}, .onset = std::max(600, plan.window), .most = 300});
-  if (has_members && plan.rests == 0 && plan.window == 0) {
-    out.push_back({.harm = stopped_consumer, .is_page = false, .alerts = stopped, .most = 60});
-    out.push_back({.harm = hung_consumer, .is_page = false, .alerts = stalled, .onset = kWindow, .most = 120});
+  if (plan.client == Client::group)
+    out.push_back({.harm = stopped_consumer, .alerts = {"ConsumerStopped"}, .unbroken = std::max(kWaitWithoutMembers, plan.window), .from = expected.connected});
+  out.push_back({.harm = stuck_consumer, .alerts = {"ConsumerStalled", "ConsumerStopped"}, .unbroken = std::max(kWaitWithoutProgress, plan.window), .from = expected.certainly});
+  out.push_back({.harm = stuck_consumer, .is_page = false, .alerts = {"ConsumerLagging"}, .onset = late, .most = 300});
+  if (plan.client == Client::group && plan.rests == 0 && plan.window == 0)
     out.push_back({.harm = slow_consumer, .is_page = false, .alerts = {"ConsumerSlow", "ConsumerLagging"}, .onset = kWindow, .most = 600});
-  }
   // The lag of a crawling consumer grows more slowly than time passes.
   if (lag_limit > 0)
     out.push_back({.harm = consumer_lag, .alerts = {"ConsumerLagLong"}, .onset = lag_limit, .least = 30, .most = 30 + (lag_limit / 2)});
@@ -135,8 +129,8 @@ bool replaces(const Run& run, const Notice& notice, Concern concern, const Promi
   }
   if (cluster_of(notice) != concern.cluster) return false;
   if (is_of_consumer(harm)) {
-    const bool is_stall = harm == stuck_consumer && notice.alert() == "ConsumerStalled";
-    return (is_stall || is_one_of(notice, {"ConsumerStopped", "ConsumerLagLong"})) &&
+    // A consumer has one page at a time.
+    return is_one_of(notice, {"ConsumerStopped", "ConsumerStalled", "ConsumerLagLong"}) &&
            names_part(run.scenario, notice, concern);
   }
   if (harm == isolated_leader) return notice.alert() == "SplitBrain";

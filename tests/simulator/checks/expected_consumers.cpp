@@ -37,7 +37,8 @@ int first_possible_hour(const std::vector<Activity>& activities, int error) {
 
 Expected when_expected(const Run& run, Index cluster, Index consumer) {
   const auto plan = run.scenario.clusters[cluster].consumers()[consumer];
-  if (plan.is_declared() || plan.client == Client::list) return {.possibly = 0, .certainly = 0};
+  if (plan.is_declared()) return {.possibly = 0, .certainly = 0, .connected = 0};
+  if (plan.client == Client::list) return {.possibly = 0, .certainly = 0};
 
   const auto& activities = run.activities[cluster][consumer];
   const int error = sampling_error(run, cluster);

@@ -141,8 +141,7 @@ class DutyCheck {
       failing.push_back((at == 0 ? 0 : failing.back()) + (beyond == shortest  ? shortest
                                                           : beyond > shortest ? 1
                                                                               : 0));
-      if (!audit_->delivers(daemon_, at) || has_new_name(at) || is_notified(at) || has_caught_up(at))
-        since = at;
+      if (!audit_->delivers(daemon_, at) || has_new_name(at) || is_notified(at)) since = at;
       if (at - since < window || streak == 0) continue;
       // Both halves, so that one long failure is left to find_overdue().
       const auto half = [&](int end) {
@@ -151,14 +150,6 @@ class DutyCheck {
       if (streak < window / 2 && std::min(half(at), half(at - (window / 2))) >= window / 6) return at;
     }
     return std::nullopt;
-  }
-
-  /// A consumer that empties its backlog between its pauses, as a frequent job does, delays no message for
-  /// longer than one pause.
-  bool has_caught_up(int at) const {
-    return audit_->allows(Exception::consumer_catches_up) &&
-           (concern_.harm == Harm::stopped_consumer || concern_.harm == Harm::hung_consumer) &&
-           !audit_->is_harmed({concern_.cluster, Harm::consumer_lag, concern_.part}, at);
   }
 
   bool is_notified(int at) const {

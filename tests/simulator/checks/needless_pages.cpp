@@ -37,8 +37,6 @@ class PageCheck {
       return audit_->add(5, "pages for the lag of a member that is down", *notice_, began);
     if (is_lag_of_returning_member())
       return audit_->add(5, "pages before a returning member has had time to catch up", *notice_, began);
-    // A lowered page about a consumer cannot be told from the warning of the same name.
-    if (is_about_status() && !notice_->is_page) return;
     if (is_about_status() && began < when_expected(audit_->run(), *cluster_, part()).possibly)
       return audit_->add(5, "pages for a consumer that is not expected to run", *notice_, began);
     if (is_about_status() ? has_consumer_waited() : has_waited()) return;
@@ -131,23 +129,15 @@ class PageCheck {
     return !is_down(began) && !audit_->ever(0, returned, lags_while_up);
   }
 
-  /// Only a declared consumer that has stopped pages after the wait of its promise.
   bool has_consumer_waited() const {
     const auto& run = audit_->run();
     const auto is_due = [&](int at) { return is_overdue(run, *cluster_, part(), at); };
-    if (audit_->ever(recently_, notice_->began + 1, is_due)) return true;
-    const auto plan = audit_->scenario().clusters[*cluster_].consumers()[part()];
-    return plan.is_declared() && is_about(Harm::stopped_consumer) && has_waited();
+    return audit_->ever(recently_, notice_->began + 1, is_due);
   }
 
   /// The symptoms of an outage share one clock, and so do those of the shards.
   bool adds_to_wait(int at) const {
     const auto has = [&](Harm harm) { return audit_->is_harmed({*cluster_, harm}, at); };
-    if (is_about_status()) {
-      // A `consumer_window` applies to the age of the backlog, whatever the consumer did in that time.
-      const auto& activity = audit_->run().activities[*cluster_][part()][static_cast<Index>(at)];
-      return activity.is_waiting && (!activity.is_connected || duties_.front()->promise.onset > 0);
-    }
     if (has_reason(at)) return true;
     if (is_about(Harm::replica_lag)) return audit_->may_count_as_lag(*cluster_, at);
     // A server reports the age of a backlog, whatever the name of its target was.

@@ -39,11 +39,6 @@ class WarningSubject {
     return has_harm(Harm::replica_lag, at) || audit_->may_count_as_lag(*cluster_, at);
   }
   bool has_lost_link(int at) const { return has_harm(Harm::replica_lag, at) || lacks_member(at); }
-  bool waits(int at) const {
-    if (!consumer_) return false;
-    const auto& activity = audit_->run().activities[*cluster_][*consumer_][static_cast<Index>(at)];
-    return activity.is_waiting || activity.is_single_step;
-  }
   bool has_backlog(int at) const { return has_harm(Harm::consumer_lag, at); }
   bool has_wrong_clock(int at) const {
     return has_fault({FaultKind::clock_step, FaultKind::clock_drift}, at);
@@ -123,8 +118,6 @@ constexpr WarningRow kWarnings[] = {
   {.alert = "DiskFault", .is_present = &WarningSubject::may_have_full_disk, .wait = 60},
   {.alert = "ReplicationLinkDown", .is_present = &WarningSubject::has_lost_link, .wait = 60},
   {.alert = "ReplicationLag", .is_present = &WarningSubject::lags, .onset = 30, .wait = 60},
-  {.alert = "ConsumerStopped", .is_present = &WarningSubject::waits, .wait = 60},
-  {.alert = "ConsumerStalled", .is_present = &WarningSubject::waits, .wait = 120},
   {.alert = "ConsumerSlow", .is_present = &WarningSubject::has_backlog, .wait = 600},
   {.alert = "ConsumerLagging", .is_present = &WarningSubject::has_backlog, .wait = 300},
   {.alert = "RetentionOvertakes", .is_present = &WarningSubject::has_backlog, .wait = 60},

@@ -123,7 +123,7 @@ BROKEN = (
     Habit("exits", "kafka rabbitmq jobs", _after_fault(AWAY), pages_after=(5, 5)),
     # These servers cannot tell a consumer that has left from one that is busy.
     Habit("vanishes", "streams nats", _after_fault(AWAY), pages_after=(5, 15)),
-    Habit("declared-exits", "rabbitmq", _after_fault(AWAY), declaration={"purpose": "work"}, pages_after=(1, 1)),
+    Habit("declared-exits", "rabbitmq", _after_fault(AWAY), declaration={"purpose": "work"}, pages_after=(5, 5)),
     Habit("hangs", _BROKERS, _after_fault(BUSY), pages_after=(15, 15)),
     # This exporter shows no consumers, and no progress of an empty queue. Undeclared, the hang would only warn.
     Habit("hangs", "cached", _after_fault(BUSY), declaration={"purpose": "work"}, pages_after=(15, 15)),

@@ -192,12 +192,12 @@ TEST_F(EffectiveRules, TheVerdictTakesOverAnOverriddenWait) {
 TEST_F(EffectiveRules, ALoweredAlertIsOneRuleAndFoldsLikeAWarning) {
   const auto lowered = read(
       "rules: {overrides: {DiskFault: {labels: {severity: warning}}, CertificateRefused: {labels: {severity: "
-      "warning}}, ConsumerStalled: {labels: {severity: warning}}}}");
+      "warning}}, RetentionOvertakes: {labels: {severity: warning}}}}");
   EXPECT_TRUE(rules::find_duplicate_rules(lowered.rules).empty());
   EXPECT_THAT(rule(lowered, "QuorumwatchDiskFault")->text,
               testing::AllOf(HasSubstr("\"leader_disk_fault"), HasSubstr("\"disk_fault")));
-  EXPECT_THAT(rule(lowered, "QuorumwatchConsumerStalled")->text,
-              testing::AllOf(HasSubstr("consumer_stalled"), HasSubstr("consumer_hung")));
+  EXPECT_THAT(rule(lowered, "QuorumwatchRetentionOvertakes")->text,
+              testing::AllOf(HasSubstr("retention_near"), HasSubstr("retention_overtakes")));
   for (const auto& annotation : rule(lowered, "QuorumwatchDiskFault")->annotations) {
     if (annotation.name != "description" && annotation.name != "first_step") continue;
     EXPECT_THAT(annotation.text.text(), HasSubstr("code=~'disk_fault|leader_disk_fault'"));

@@ -200,14 +200,13 @@ TEST(MeasuredProblems, EveryConsumerGroupPagesBeyondTheCap) {
   health::Verdict verdict;
   Samples samples("kafka", "events");
   for (int topic = 0; topic < 600; ++topic)
-    samples.add(kStatus, 1,
-                {{"consumer_group", "big"}, {"topic", std::to_string(topic)}, {"status", "stopped"}});
-  samples.add(kStatus, 1, {{"consumer_group", "payments"}, {"topic", "t"}, {"status", "stopped"}});
+    samples.add(kGroupLag, 90, {{"consumer_group", "big"}, {"topic", std::to_string(topic)}});
+  samples.add(kGroupLag, 90, {{"consumer_group", "payments"}, {"topic", "t"}});
   Round round;
   round.target = {.system = "kafka", .name = "events"};
   round.success = true;
   const auto tuning = std::make_shared<Tuning>();
-  tuning->consumers.emplace_back().purpose = QueueUse::work;
+  tuning->thresholds[Threshold::consumer_lag_critical] = 60;
   round.tuning = tuning;
   round.samples = samples.take();
   verdict.on_round(round);

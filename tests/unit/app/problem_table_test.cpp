@@ -152,6 +152,16 @@ void add_sample(const MetricFamily& family, const Labels& labels, double value, 
                                        .error = Error(error_named(labels.get("error")), "failed")});
 }
 
+ConsumerActivity make_activity(const Labels& labels, double pause) {
+  ConsumerActivity out;
+  out.key = consumer_key(labels.get("consumer_group"), labels.get("topic"));
+  if (!labels.get("members").empty()) out.has_members = labels.get("members") == "yes";
+  out.has_progressed = pause == 0 || labels.get("commits") == "yes";
+  out.pause = std::chrono::seconds(static_cast<int>(pause));
+  if (pause > 0) out.positions = {1};
+  return out;
+}
+
 void play_round(const Case& scenario, Round round, int second, health::Verdict& verdict) {
   Samples samples(round.target.system, round.target.name);
   causes::Causes causes;
@@ -160,6 +170,8 @@ void play_round(const Case& scenario, Round round, int second, health::Verdict& 
     if (!value) continue;
     if (cells[0] == "cause") {
       causes.push_back(make_cause(parse_labels(cells[1]), *value, round.target));
+    } else if (cells[0] == "pause") {
+      round.consumers.push_back(make_activity(parse_labels(cells[1]), *value));
     } else if (cells[0] == "hint") {
       const auto labels = parse_labels(cells[1]);
       round.facts->warnings.push_back(
@@ -168,6 +180,7 @@ void play_round(const Case& scenario, Round round, int second, health::Verdict& 
       add_sample(family_named(cells[0]), parse_labels(cells[1]), *value, samples, round);
     }
   }
+  std::ranges::sort(round.consumers, {}, &ConsumerActivity::key);
   round.samples = samples.take();
   round.layout = samples.layout();
   verdict.on_causes(std::move(causes));

@@ -28,6 +28,21 @@ TEST(Tuning, IsAbsentUnlessSomethingIsSet) {
   EXPECT_EQ(tuned_lake("labels: {}, thresholds: {}, consumers: []").common.tuning, nullptr);
 }
 
+TEST(Tuning, OnlyAWorkConsumerHasADefaultCriticalLag) {
+  const auto critical = [](const std::string& entry, const std::string& top = "") {
+    const auto target = tuned_lake("consumers: [{match: a, " + entry + "}]", top);
+    return target.common.tuning->thresholds_of("a", "t").effective(consumer_lag_critical);
+  };
+  EXPECT_TRUE(std::isinf(critical("consumer_window: 1h")));
+  EXPECT_EQ(critical("purpose: work"), 900);
+  EXPECT_EQ(critical("purpose: work, consumer_window: 1h"), 3600);
+  EXPECT_EQ(critical("purpose: work, thresholds: {consumer_lag: 1m}"), 900);
+  EXPECT_EQ(critical("purpose: work", "defaults: {thresholds: {consumer_lag: 1h}}"), 7200);
+  EXPECT_EQ(critical("purpose: work, consumer_window: 1h, thresholds: {consumer_lag_critical: 2m}"), 120);
+  EXPECT_TRUE(
+      std::isinf(critical("purpose: work", "defaults: {thresholds: {consumer_lag_critical: never}}")));
+}
+
 TEST(Tuning, TheMostSpecificValueAndTheFirstMatchWin) {
   const auto target = tuned_lake(
       "labels: {team: shop}, thresholds: {consumer_lag: 30s, slot_retained_bytes: 1GiB}, consumers: ["

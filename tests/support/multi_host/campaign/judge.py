@@ -18,8 +18,8 @@ LATE_PAGE_SECONDS = 15
 LONGEST_DELAY_SECONDS = 60
 # A client can notice a recovery this much later than the daemon, because its last attempt has to time out.
 CLIENT_DELAY_SECONDS = 5
-# Warnings wait five minutes, and alerts about consumers up to three.
-LASTING_FAULT_SECONDS, LASTING_BACKLOG_SECONDS = 360, 210
+# Warnings wait five minutes, and the warning about a consumer begins its wait at a lag of ten.
+LASTING_FAULT_SECONDS, LASTING_BACKLOG_SECONDS = 360, 930
 # Asynchronous replication loses the last writes in any failover. Losing those of this many seconds must page.
 LOSS_SECONDS = 10
 # Alertmanager can delay a warning by this much.
