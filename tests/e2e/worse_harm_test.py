@@ -1,7 +1,8 @@
 #!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
-"""A person silences a page with its link, and the harm then grows: real Redis, the daemon, and Alertmanager with the shipped files."""
+"""A person silences a page with its link, and the harm then grows: real servers, the daemon, and Alertmanager with the shipped files."""
 
 import json
+import socket
 import subprocess
 import tempfile
 import unittest
@@ -15,7 +16,7 @@ from support.measured import Program
 from support.paths import ROOT
 from support.ports import free_port
 from support.receivers import Receivers
-from support.silences import create_silence
+from support.silences import create_silence, filter_of
 from support.waiting import PATIENCE, until
 
 
@@ -79,6 +80,100 @@ class WorseHarm(unittest.TestCase):
             for alert in json.loads(self.get("/api/v2/alerts?filter=alertname=QuorumwatchTargetDown"))
         }
         self.assertEqual(states, {None: "suppressed", "outage": "active"})
+
+    def start_haproxy(self, *backends):
+        """Returns its address, and the listening socket that is the only server of each backend."""
+        servers = {name: self.enterContext(socket.create_server(("127.0.0.1", 0), backlog=1024)) for name in backends}
+        address = f"127.0.0.1:{free_port()}"
+        lines = ["defaults", "mode http", "timeout connect 5s", "timeout client 5s", "timeout server 5s"]
+        lines += ["frontend stats", f"bind {address}", "stats uri /stats"]
+        for name, server in servers.items():
+            lines += [f"backend {name}", f"server one 127.0.0.1:{server.getsockname()[1]} check inter 1s fall 1"]
+        (self.folder / "haproxy.cfg").write_text("\n".join([*lines, ""]))
+        self.start("/usr/sbin/haproxy", "-db", "-f", str(self.folder / "haproxy.cfg"))
+        return address, servers
+
+    def start_daemon(self, name, config):
+        folder = self.folder / name
+        folder.mkdir(exist_ok=True)
+        own = {"alerting": {"external_labels": {"daemon": name}}}
+        (folder / "quorumwatch.yml").write_text(json.dumps(config | own))
+        daemon = LocalDaemon(folder, folder / "quorumwatch.yml")
+        self.addCleanup(daemon.stop)
+        return daemon
+
+    def backend_alerts(self):
+        return json.loads(self.get("/api/v2/alerts?filter=severity=critical&filter=target=front"))
+
+    def test_a_further_backend_rings_after_the_page_for_two_others_was_silenced(self):
+        address, servers = self.start_haproxy("reports", "exports", "ledger")
+        rule = {
+            "alert": "BackendEmpty",
+            "expr": "quorumwatch_backend_usable_servers == 0",
+            "for": "30s",
+            "labels": {"severity": "critical"},
+        }
+        (self.folder / "own.yml").write_text(json.dumps({"groups": [{"name": "own", "rules": [rule]}]}))
+        target = {"system": "haproxy", "name": "front", "members": [f"http://{address}/stats"]}
+        config = {
+            # By default, a backend that has never had a session may be down.
+            "targets": [target | {"backends": [{"match": ".*", "expect": "all_up"}]}],
+            "alertmanagers": [self.alertmanager],
+            "rules": {"files": [str(self.folder / "own.yml")]},
+        }
+        daemons = [self.start_daemon(name, config) for name in "ab"]
+        for daemon in daemons:
+            daemon.expect_values("q_backend_usable_servers", 1, 1, 1)
+
+        servers["reports"].close()
+        servers["exports"].close()
+        until(lambda: len(self.backend_alerts()) == 8, PATIENCE, self.backend_alerts)
+
+        def newest_page(*words):
+            return [page for page in self.pages() if all(word in page for word in words)][-1:]
+
+        for name in ("QuorumwatchBackendDown", "BackendEmpty"):
+            # The link of a page about one backend would name that backend.
+            pages = until(
+                lambda name=name: [page for page in newest_page(name) if "backend=" not in filter_of(page)],
+                PATIENCE,
+                self.pages,
+            )
+            create_silence(self.alertmanager, pages[0])
+        # Subjects that fail within a minute are one fault.
+        is_later = 'time() - ALERTS_FOR_STATE{alertname="BackendEmpty"} > 70'
+        until(lambda: daemons[0].values(is_later), PATIENCE, "a minute to pass")
+        servers["ledger"].close()
+        for name in ("QuorumwatchBackendDown", "BackendEmpty"):
+            until(lambda name=name: newest_page(name, "ledger"), PATIENCE, self.pages)
+        until(lambda: len(self.backend_alerts()) == 12, PATIENCE, self.backend_alerts)
+
+        def states():
+            return sorted(
+                (alert["labels"]["backend"], alert["labels"]["fault"], alert["status"]["state"])
+                for alert in self.backend_alerts()
+            )
+
+        expected = sorted(
+            (backend, f"haproxy front: {harm}{suffix}", state)
+            for harm in ("backend down", "BackendEmpty")
+            for backend, suffix, state in (
+                ("reports", "", "suppressed"),
+                ("exports", "", "suppressed"),
+                ("ledger", " (worsened: page 2)", "active"),
+            )
+            for _ in daemons
+        )
+        self.assertEqual(states(), expected)
+
+        def updates():
+            return {alert["updatedAt"] for alert in self.backend_alerts() if alert["labels"]["daemon"] == "a"}
+
+        daemons[0].stop()
+        before = updates()
+        self.start_daemon("a", config).rounds(2)
+        until(lambda: updates().isdisjoint(before), PATIENCE, "the restarted daemon to send its alerts")
+        self.assertEqual(states(), expected)
 
 
 if __name__ == "__main__":

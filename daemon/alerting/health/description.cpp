@@ -75,6 +75,8 @@ void update_headline_text(Episode& episode) {
     for (const auto& other : episode.problems) {
       if (other.state != State::failing || other.stage == Stage::reported || other.target.name.empty())
         continue;
+      // Each page about a consumer already states its status and its lag.
+      if (other.code->group == Group::consumer) continue;
       // A lost quorum already explains why there is no leader.
       if (headline.code->id == ProblemCode::quorum_lost && other.code->id == ProblemCode::no_leader) continue;
       headline.text += " Also, " + gist_of(other);
@@ -107,7 +109,7 @@ std::string describe_problem(const Episode& episode, const Problem& problem) {
     text += describe_unconfirmed(
         std::ranges::max_element(episode.problems, {}, &Problem::last_observed)->last_observed);
   }
-  if (problem.notified.alerts.size() > 1)
+  if (problem.code->group == Group::shards && problem.notified.alerts.size() > 1)
     text += " The number of affected parts has at least doubled since the first page.";
   if (state == State::healthy) text += " The latest probe shows a recovery.";
   return text;

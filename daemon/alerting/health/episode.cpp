@@ -419,7 +419,7 @@ Labels identity_of(const Problem& problem) {
 
 Episodes::key_type episode_key(const Problem& problem) {
   const auto group = problem.code->group;
-  if (group == Group::cause) return {group, identity_of(problem)};
+  if (group == Group::cause || group == Group::consumer) return {group, identity_of(problem)};
   // The time for which a part has failed must not count for the whole.
   if (group != Group::none && !problem.is_partial)
     return {group, Labels{{"scope", std::string(problem.labels.get("scope"))}}};
@@ -462,6 +462,7 @@ void advance(Episodes& episodes, Step step, const Policy& policy) {
     if (std::ranges::count(decided, &episode) == 0)
       choose_headline(episode, episodes, wider, step.blinding, policy);
   }
+  note_further_subjects(episodes, step.now);
   note_worse_extent(episodes, step.elapsed);
 }
 

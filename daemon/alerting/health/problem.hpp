@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "daemon/alerting/health/further_subjects.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/problem_code.hpp"
 #include "daemon/core/model/round.hpp"
@@ -29,6 +30,7 @@ enum class Group : std::uint8_t {
   shards,    ///< some partitions, slots or ranges are unavailable
   failover,  ///< the leader would not be replaced
   split,     ///< several sides may accept writes
+  consumer,  ///< the pages about one consumer that is late
   cause,     ///< the warning and the page for one cause
 };
 
@@ -130,9 +132,10 @@ struct JournalEntry {
 struct Notified {
   /// One for each alert of the problem: the value of its `worsened` label, which the first usually lacks.
   std::vector<std::string> alerts{""};
-  double extent = 0;   ///< the lost shards, partitions or queues at the latest notification
+  double extent = 0;   ///< the lost shards or partitions at the latest notification
   double ago = 0;      ///< seconds since then
   double doubled = 0;  ///< seconds for which the extent has been twice as large
+  Page page = {};
 };
 
 struct Problem {
@@ -158,7 +161,7 @@ struct Problem {
   JournalEntry entry = {};
   std::string precision = {};     ///< "about" or "at least", if `value` is a lag or an offset
   std::string_view symptom = {};  ///< its kind, if a cause can explain it
-  /// The alert about this status of the consumer says the same, if it is sent.
+  /// The status of a consumer whose lag is left to any alert that explains it, if that alert is sent.
   std::optional<ConsumerStatus> implied_by = {};
   std::optional<double> backlog = {};  ///< the messages of a stalled consumer
   /// The harm has built up within this many seconds, so an earlier occurrence has left nothing behind.

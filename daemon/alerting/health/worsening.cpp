@@ -3,24 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
-#include <set>
-
-#include "daemon/core/model/metric_names.hpp"
 
 namespace qw::health {
 namespace {
 
 /// Symptoms that begin within this time belong to one fault.
 constexpr Nanoseconds kSameFault = std::chrono::seconds(15);
-/// Consumers that stop together are detected at different times, because their timeouts differ.
-constexpr Nanoseconds kStoppedTogether = std::chrono::seconds(60);
 /// Two shards of a Redis Cluster can differ by one slot.
 constexpr double kDoubling = 1.99;
-/// In seconds. A doubling must outlast an election, and the first page must have been delivered.
-constexpr double kLastingDoubling = 30, kAfterFirstPage = 60, kBetweenPages = 300;
-/// In seconds after the end of a page: twice the shipped `group_interval`.
-constexpr double kGroupLasts = 120;
+/// In seconds. A doubling must outlast an election.
+constexpr double kLastingDoubling = 30;
 
 bool is_outage_of_whole(const Problem& problem) {
   return problem.code->group == Group::service && problem.labels.get("scope").empty() && !problem.is_partial;
@@ -37,7 +29,14 @@ std::string_view worse_kind(const Problem& problem, const Problem& lesser) {
   return problem.code->id == partitions_leaderless && id == under_min_isr ? "offline" : "";
 }
 
-/// The same for the open pages of an episode, and for one that Alertmanager may not have closed yet.
+/// The episode's last page, if it has ended so recently that Alertmanager may not have closed its group.
+const Problem* closing_page(const Episode& episode) {
+  if (!episode.ended_page) return nullptr;
+  const auto ago = episode.recurrence.time_since_end_of(episode.ended_page->code->alert);
+  return ago && *ago * 1000 < kGroupLasts ? episode.ended_page.get() : nullptr;
+}
+
+/// worse_kind() for the open pages of an episode, and for one that Alertmanager may not have closed yet.
 std::string_view worse_kind(const Problem& problem, const Episode& episode) {
   for (const auto& other : episode.problems) {
     if (&other == &problem || other.stage != Stage::reported) continue;
@@ -50,97 +49,46 @@ std::string_view worse_kind(const Problem& problem, const Episode& episode) {
     }
     if (!kind.empty()) return kind;
   }
-  if (!episode.ended_page || !episode.problems.empty()) return "";
-  const auto ago = episode.recurrence.time_since_end_of(episode.ended_page->code->alert);
-  return ago && *ago < kGroupLasts ? worse_kind(problem, *episode.ended_page) : "";
+  const auto* const ended = episode.problems.empty() ? closing_page(episode) : nullptr;
+  return ended != nullptr ? worse_kind(problem, *ended) : "";
 }
 
-/// Each of these has an alert of its own, and they share a group.
-bool is_one_lost_part(const Problem& problem) {
-  return problem.code->id == ProblemCode::queue_unavailable ||
-         (problem.code->group == Group::service && !problem.labels.get("scope").empty());
-}
-
-/// The same for the pages about one consumer or one replica.
-bool is_one_lagging_part(const Problem& problem) {
-  return problem.severity == Severity::critical && problem.code->is_measured() &&
-         (!problem.labels.get("topic").empty() || problem.code->metric == metric::kReplicationLagSeconds);
-}
-
-/// The parts whose alerts share a group.
-struct Parts {
-  std::vector<Problem*> reported;  ///< one problem for each part
-  std::set<Labels> failing;        ///< reported or not
-  std::size_t current = 0;         ///< those of `reported` that are failing, or are likely to fail again
-  std::set<Labels> counted;        ///< those of `reported`
-};
-
-/// Consumers and replicas are grouped by the name of their alert. The labels that do not name the subject may
-/// route it to another team.
-Labels group_of_part(const Problem& problem) {
-  if (is_one_lost_part(problem)) return {};
-  Labels out{{"alertname", std::string(problem.code->alert)}};
-  for (const auto& [name, value] : problem.labels) {
-    if (name != "host" && std::ranges::count(kIdentityLabels, name) == 0) out.set(name, value);
-  }
-  return out;
-}
-
-/// Returns whether `extent` is worth a new notification, and records that.
-bool advance_extent(Notified& notified, double extent, double elapsed, bool is_repetition) {
+/// Adds an alert if `extent` is worth a new notification.
+void advance_extent(Notified& notified, double extent, double elapsed) {
   if (notified.extent == 0) {
     notified.extent = extent;
-    return false;
+    return;
   }
   notified.ago += elapsed;
   notified.doubled = extent >= notified.extent * kDoubling ? notified.doubled + elapsed : 0;
-  if (notified.doubled < kLastingDoubling || notified.ago < (is_repetition ? kBetweenPages : kAfterFirstPage))
-    return false;
+  const double pause = notified.alerts.size() > 1 ? kBetweenPages : kAfterFirstPage;
+  if (notified.doubled < kLastingDoubling || notified.ago * 1000 < pause) return;
   notified.extent = extent;
   notified.ago = notified.doubled = 0;
-  return true;
+  auto value = fmt::format("{:.0f}", extent);
+  if (std::ranges::count(notified.alerts, value) == 0) notified.alerts.push_back(std::move(value));
 }
 
-bool has_doubled_before(const Problem* problem) {
-  return problem->notified.alerts.size() > 1;
+std::int64_t in_millis(WallTime time) {
+  return time.time_since_epoch() / std::chrono::milliseconds(1);
 }
 
-void add_alert(Problem& problem) {
-  auto value = fmt::format("{:.0f}", problem.notified.extent);
-  if (std::ranges::count(problem.notified.alerts, value) == 0)
-    problem.notified.alerts.push_back(std::move(value));
+PagingAlert paging_alert(const Problem& problem, bool has_ended) {
+  auto labels = problem.labels;
+  labels.set("alertname", problem.code->alert);
+  labels.set("severity", "critical");
+  return {.labels = std::move(labels),
+          .since = in_millis(problem.since),
+          .is_failing = !has_ended && problem.state != State::healthy,
+          .has_ended = has_ended,
+          .page = problem.notified.page};
 }
 
-/// The number of consumers or replicas that the latest page stands for. One that stays stopped for days must
-/// not keep the others from paging again after they have recovered.
-double notified_laggards(const Parts& parts, double extent) {
-  const auto first = std::ranges::min(parts.reported, {}, &Problem::since)->since;
-  const auto together = std::ranges::count_if(
-      parts.reported, [first](const Problem* part) { return part->since - first <= kStoppedTogether; });
-  const auto remaining = std::max(parts.reported.size(), parts.failing.size());
-  return std::clamp(extent, static_cast<double>(together), static_cast<double>(remaining));
-}
-
-/// Each part has a copy of the state, so that it outlasts any of them.
-void note_more_parts(const Parts& parts, double elapsed) {
-  const auto& reported = parts.reported;
-  const auto is_observed = [](const Problem* part) { return part->state == State::failing; };
-  auto shared =
-      std::ranges::max(reported, {}, [](const Problem* part) { return part->notified.extent; })->notified;
-  if (shared.extent > 0 && !is_one_lost_part(*reported.front()))
-    shared.extent = notified_laggards(parts, shared.extent);
-  // The parts that are still waiting join the first page.
-  const auto extent =
-      shared.extent == 0 ? static_cast<double>(parts.failing.size()) : static_cast<double>(parts.current);
-  const bool is_worse =
-      advance_extent(shared, extent, elapsed, std::ranges::any_of(reported, has_doubled_before));
-  for (auto* part : reported) {
-    shared.alerts = std::move(part->notified.alerts);
-    part->notified = shared;
-  }
-  if (is_worse)
-    add_alert(*std::ranges::max(
-        reported, {}, [&](const Problem* part) { return std::pair(is_observed(part), part->since); }));
+void set_page(Notified& notified, const Page& page) {
+  const auto before = std::exchange(notified.page, page).number;
+  if (page.number == before || page.number == 1) return;
+  if (before == 0) notified.alerts.clear();
+  notified.alerts.push_back(worsened_values(page).back());
 }
 
 }  // namespace
@@ -157,28 +105,40 @@ void note_worse_kind(Problem& problem, const Episodes& of_target) {
 }
 
 void note_worse_extent(Episodes& of_target, double elapsed) {
-  std::map<Labels, Parts> groups;
   for (auto& [key, episode] : of_target) {
     for (auto& problem : episode.problems) {
-      const bool is_observed = problem.state == State::failing;
-      if (is_one_lost_part(problem) || is_one_lagging_part(problem)) {
-        auto& parts = groups[group_of_part(problem)];
-        // The symptoms of one scope share an episode, whereas a consumer has one for each code.
-        const auto part = is_one_lost_part(problem) ? key.second : identity_of(problem);
-        if (is_observed && problem.stage != Stage::hidden) parts.failing.insert(part);
-        if (!problem.is_headline || !parts.counted.insert(part).second) continue;
-        parts.reported.push_back(&problem);
-        if (is_observed || episode.stay > 0) ++parts.current;
-      } else if (problem.code->group == Group::shards && problem.stage == Stage::reported && is_observed &&
-                 problem.value &&
-                 advance_extent(problem.notified, *problem.value, elapsed, has_doubled_before(&problem))) {
-        add_alert(problem);
+      if (problem.code->group == Group::shards && problem.stage == Stage::reported &&
+          problem.state == State::failing && problem.value)
+        advance_extent(problem.notified, *problem.value, elapsed);
+    }
+  }
+}
+
+void note_further_subjects(Episodes& of_target, WallTime now) {
+  std::vector<Problem*> paging;
+  for (auto& [key, episode] : of_target) {
+    for (auto& problem : episode.problems) {
+      if (problem.stage != Stage::reported) {
+        if (problem.notified.page.number > 0) problem.notified = {};
+      } else if (problem.severity == Severity::critical && !problem.code->alert.empty()) {
+        paging.push_back(&problem);
       }
     }
   }
-  for (const auto& [group, parts] : groups) {
-    if (!parts.reported.empty()) note_more_parts(parts, elapsed);
+  const auto is_waiting = [now](const Problem* problem) {
+    return awaits_page(problem->notified.page, problem->state != State::healthy, in_millis(now));
+  };
+  if (std::ranges::none_of(paging, is_waiting)) return;
+
+  std::vector<PagingAlert> alerts;
+  alerts.reserve(paging.size());
+  for (const auto* problem : paging) alerts.push_back(paging_alert(*problem, /*has_ended=*/false));
+  for (const auto& [key, episode] : of_target) {
+    if (const auto* const ended = closing_page(episode))
+      alerts.push_back(paging_alert(*ended, /*has_ended=*/true));
   }
+  assign_pages(alerts, in_millis(now));
+  for (std::size_t i = 0; i < paging.size(); ++i) set_page(paging[i]->notified, alerts[i].page);
 }
 
 std::span<const std::string> alerts_with_text(const Problem& problem, const Episodes& of_target) {

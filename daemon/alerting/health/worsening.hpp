@@ -6,14 +6,14 @@
 /// label differs with it.
 namespace qw::health {
 
-inline constexpr std::string_view kWorsenedLabel = "worsened";
-
 /// For a problem that is reported from now on: labels it if the page for a lesser harm is already open.
 void note_worse_kind(Problem& problem, const Episodes& of_target);
 
-/// Adds an alert when the number of lost shards, partitions or queues has doubled, or that of the paging
-/// consumers or replicas.
+/// Adds an alert when the number of lost shards or partitions has doubled.
 void note_worse_extent(Episodes& of_target, double elapsed);
+
+/// Labels the problems of the named subjects that need a further page (further_subjects.hpp).
+void note_further_subjects(Episodes& of_target, WallTime now);
 
 /// The values of `worsened` under which the problem's text is exported. A rule finds a text by the labels of
 /// its alert, so an outage that is not reported has none while another problem raises the same alert.

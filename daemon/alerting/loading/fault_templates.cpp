@@ -8,7 +8,7 @@
 #include <span>
 #include <utility>
 
-#include "daemon/alerting/notify/fault_label.hpp"
+#include "daemon/core/model/fault_label.hpp"
 
 namespace qw {
 namespace {
@@ -19,7 +19,7 @@ struct LabelTest {
   std::string_view value = {};
 };
 using LabelTests = std::span<const LabelTest>;
-using PartOfFault = std::function<std::string(const notify::Fault&)>;
+using PartOfFault = std::function<std::string(const faults::Fault&)>;
 
 // What each part of a fault depends on. Separate lists keep the templates short.
 constexpr std::array kTestsOfSubject{LabelTest{"kind"}, LabelTest{"target"}, LabelTest{"system"},
@@ -38,7 +38,7 @@ constexpr std::array kTestsOfHarm{LabelTest{"severity", "critical"},
 /// branches only where the outcome matters.
 // NOLINTNEXTLINE(misc-no-recursion): the depth is the number of tests
 std::string template_of_part(const PartOfFault& part, const Labels& known, LabelTests tests) {
-  if (tests.empty()) return part(notify::fault_of(known));
+  if (tests.empty()) return part(faults::fault_of(known));
   const auto [label, value] = tests.front();
   auto otherwise = template_of_part(part, known, tests.subspan(1));
   if (!known.get(label).empty()) return otherwise;
@@ -67,19 +67,19 @@ rules::RulePtr with_fault_templates(const rules::Rule& rule, const std::string& 
   for (const auto& label : rule.labels) known.set(label.name, label.text.text());
   auto out = std::make_shared<rules::Rule>(rule);
   set_template(out->labels, name,
-               template_of_part(&notify::Fault::subject, known, kTestsOfSubject) +
-                   template_of_part(&notify::Fault::harm, known, kTestsOfHarm) +
-                   template_of_part(&notify::Fault::qualifiers, known, kTestsOfHarm));
+               template_of_part(&faults::Fault::subject, known, kTestsOfSubject) +
+                   template_of_part(&faults::Fault::harm, known, kTestsOfHarm) +
+                   template_of_part(&faults::Fault::qualifiers, known, kTestsOfHarm));
 
   const auto summary = std::ranges::find(rule.annotations, "summary", &rules::NamedTemplate::name);
   const auto own = summary == rule.annotations.end() ? std::string() : summary->text.text();
   const auto shared = template_of_part(
-      [&own](const notify::Fault& fault) { return fault.summary.empty() ? own : fault.summary; }, known,
+      [&own](const faults::Fault& fault) { return fault.summary.empty() ? own : fault.summary; }, known,
       kTestsOfHarm);
   if (shared == own) return out;
   set_template(out->annotations, "summary", shared);
-  if (std::ranges::count(rule.annotations, notify::kSymptomAnnotation, &rules::NamedTemplate::name) == 0)
-    set_template(out->annotations, notify::kSymptomAnnotation, own);
+  if (std::ranges::count(rule.annotations, faults::kSymptomAnnotation, &rules::NamedTemplate::name) == 0)
+    set_template(out->annotations, faults::kSymptomAnnotation, own);
   return out;
 }
 

@@ -4,18 +4,18 @@
 
 #include <algorithm>
 
-#include "daemon/alerting/notify/fault_label.hpp"
 #include "daemon/core/base/name_some.hpp"
+#include "daemon/core/model/fault_label.hpp"
 
 namespace qw::notify {
 namespace {
 
 /// Alertmanager's templates can show an annotation only if all alerts of the group have the same one.
 void share_summary(const Labels& labels, Labels& annotations) {
-  const auto summary = fault_of(labels).summary;
+  const auto summary = faults::fault_of(labels).summary;
   if (summary.empty() || summary == annotations.get("summary")) return;
-  if (annotations.get(kSymptomAnnotation).empty())
-    annotations.set(kSymptomAnnotation, std::string(annotations.get("summary")));
+  if (annotations.get(faults::kSymptomAnnotation).empty())
+    annotations.set(faults::kSymptomAnnotation, std::string(annotations.get("summary")));
   annotations.set("summary", summary);
 }
 
@@ -58,13 +58,13 @@ bool Options::dress(Labels& labels) const {
   if (group_label.empty()) return notify::relabel(relabel, labels) && !labels.empty();
 
   // Relabelling may change the fault, or remove the labels that name its subject.
-  labels.set(group_label, fault_of(labels).name());
+  labels.set(group_label, faults::fault_of(labels).name());
   auto before = labels;
   if (!notify::relabel(relabel, labels) || labels.empty()) return false;
   if (labels.get("severity") != before.get("severity") &&
       labels.get(group_label) == before.get(group_label)) {
     before.set("severity", labels.get("severity"));
-    labels.set(group_label, fault_of(before).name());
+    labels.set(group_label, faults::fault_of(before).name());
   }
   return true;
 }

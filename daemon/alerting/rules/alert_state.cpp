@@ -168,6 +168,7 @@ Result<void> AlertStates::update(std::vector<Candidate> candidates, Millis at, s
     ++transitions_;
     return fail(ErrorKind::rejected, fmt::format("exceeded limit of {} with {} alerts", limit, active));
   }
+  if (!presents_problem(*selectors_)) note_further_subjects(at);
   return {};
 }
 
@@ -217,6 +218,7 @@ void AlertStates::take(Entry& entry, Candidate& candidate, Millis at) {
     begun.labels = std::move(labels);
     begun.annotations = std::move(alert.annotations);
     begun.active_at = at;
+    if (alert.resolved_at && at - *alert.resolved_at < health::kGroupLasts) begun.page = alert.page;
     alert = std::move(begun);
     ++transitions_;
   }

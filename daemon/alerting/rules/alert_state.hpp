@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "daemon/alerting/health/further_subjects.hpp"
 #include "daemon/alerting/promql/value.hpp"
 #include "daemon/alerting/rules/data_gap.hpp"
 #include "daemon/alerting/rules/derived_series.hpp"
@@ -40,11 +41,15 @@ struct ActiveAlert {
   bool is_expired = false;
   /// For how long its target has responded without data about it, if that is bounded.
   Millis unconfirmed = 0;
+  health::Page page = {};  ///< of a critical alert of a plain rule
 
   bool operator==(const ActiveAlert&) const = default;
 };
 /// Marks the alert as expired, unless it reports lost data, which no later probe can confirm.
 void expire(ActiveAlert& alert);
+/// The labels of each alert that is sent for it, the latest page last. They may add `worsened`, which the
+/// rule's own series, such as ALERTS, lack.
+std::vector<Labels> labels_to_send(const ActiveAlert& alert);
 using ActiveAlertPtr = std::shared_ptr<const ActiveAlert>;
 
 /// Resolved alerts are kept for this long, so that whoever sends them can repeat it.
@@ -150,6 +155,7 @@ class AlertStates {
  private:
   std::size_t place_of(const Labels& labels) const;
   void discount_pause(Millis paused);
+  void note_further_subjects(Millis at);
   void leave_out_unseen(std::vector<Candidate>& candidates, const DataHealth& health) const;
   bool is_unknown(ActiveAlert& alert, DataGap& gap, Millis at, const DataHealth& health, const Look& look,
                   const Lasted& lasted) const;

@@ -208,7 +208,7 @@ std::vector<AlertPtr> AlertView::alerts(Millis now, Nanoseconds offset, Made& ma
       made.emplace(
           alert.get(),
           std::pair(alert, std::make_shared<const Alert>(Alert{
-                               .labels = alert->labels,
+                               .labels = labels_to_send(*alert).front(),
                                .annotations = with_incident_url(
                                    annotations_to_send(*alert, offset), alert->labels,
                                    WallTime(std::chrono::milliseconds(*alert->fired_at)), external_url_),
@@ -221,6 +221,11 @@ std::vector<AlertPtr> AlertView::alerts(Millis now, Nanoseconds offset, Made& ma
     }
     out.push_back(known.mapped().second);
     next.insert(std::move(known));
+    if (alert->page.number == alert->page.joined) return;
+    auto further = *out.back();
+    further.labels = labels_to_send(*alert).back();
+    further.starts_at = wall(alert->page.opened);
+    out.push_back(std::make_shared<const Alert>(std::move(further)));
   };
   for (const auto& [group, states] : rules_) {
     std::string url;
@@ -235,16 +240,19 @@ std::vector<AlertPtr> AlertView::alerts(Millis now, Nanoseconds offset, Made& ma
     std::set<Labels> alive;
     for (const auto& alert : out) alive.insert(alert->labels);
     for (const auto& alert : orphans_) {
-      if (!alive.contains(alert->labels)) add(alert, [this] { return external_url_; });
+      if (!alive.contains(labels_to_send(*alert).front())) add(alert, [this] { return external_url_; });
     }
     for (const auto& [alert, at] : handed_over_) {
-      if (now - at > kResolvedRetention || alive.contains(alert->labels)) continue;
-      out.push_back(std::make_shared<const Alert>(Alert{.labels = alert->labels,
-                                                        .annotations = alert->annotations,
-                                                        .starts_at = wall(*alert->fired_at),
-                                                        .ends_at = std::nullopt,
-                                                        .generator_url = "",
-                                                        .handed_over = true}));
+      if (now - at > kResolvedRetention) continue;
+      for (const auto& labels : labels_to_send(*alert)) {
+        if (alive.contains(labels)) continue;
+        out.push_back(std::make_shared<const Alert>(Alert{.labels = labels,
+                                                          .annotations = alert->annotations,
+                                                          .starts_at = wall(*alert->fired_at),
+                                                          .ends_at = std::nullopt,
+                                                          .generator_url = "",
+                                                          .handed_over = true}));
+      }
     }
   }
   made = std::move(next);

@@ -12,7 +12,8 @@ RuleSnapshot snapshot_rule(const ActiveGroup& group, std::size_t number, const S
                    .suppressions = {}};
   if (!out.states) return out;
   for (const auto& entry : out.states->all())
-    out.suppressions.push_back(suppression ? suppression(entry.alert->labels) : Suppression::none);
+    out.suppressions.push_back(suppression ? suppression(labels_to_send(*entry.alert).back())
+                                           : Suppression::none);
   return out;
 }
 

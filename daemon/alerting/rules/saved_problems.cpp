@@ -61,6 +61,7 @@ ActiveAlert pack_problem(const health::Episode& episode, const health::Problem& 
                      {"worsened", fmt::to_string(fmt::join(problem.notified.alerts, ","))},
                      {"notified_extent", millis(problem.notified.extent)},
                      {"notified_ago", millis(problem.notified.ago)},
+                     {"page", health::print_page(problem.notified.page)},
                      {"backlog", problem.backlog ? fmt::format("{:.0f}", *problem.backlog) : ""}};
   return out;
 }
@@ -72,7 +73,8 @@ health::Problem problem_from(const ActiveAlert& alert, const health::Code& code,
   out.code = &code;
   out.target = {.system = alert.system, .name = alert.target};
   for (const auto& [name, value] : alert.labels) {
-    if (name != "alertname" && added.get(name).empty()) out.labels.set(name, value);
+    if (name != "alertname" && name != health::kWorsenedLabel && added.get(name).empty())
+      out.labels.set(name, value);
   }
   out.text = alert.annotations.get("description");
   out.first_step = alert.annotations.get("first_step");
@@ -80,6 +82,16 @@ health::Problem problem_from(const ActiveAlert& alert, const health::Code& code,
   out.impact = code.impact;
   out.wait = code.wait;
   out.since = stored_time(since);
+  return out;
+}
+
+/// The alert of a peer states its page only in a label, such as worsened="page 2".
+health::Notified notified_by(const ActiveAlert& alert) {
+  const auto value = alert.labels.get(health::kWorsenedLabel);
+  health::Notified out{.alerts = {std::string(value)},
+                       .page = health::first_page(alert.active_at, alert.active_at)};
+  if (const auto words = split(value, ' '); words.size() == 2)
+    out.page.number = out.page.joined = out.page.count = parse_int64(words.back()).value_or(1);
   return out;
 }
 
@@ -115,6 +127,11 @@ health::Episode unpack_problem(const ActiveAlert& alert) {
   problem.notified = {.extent = duration("notified_extent"), .ago = duration("notified_ago")};
   if (const auto alerts = split(fields.get("worsened"), ','); !alerts.empty())
     problem.notified.alerts.assign(alerts.begin(), alerts.end());
+  // Releases up to 0.7.0 stored no page. Their alerts must keep their labels.
+  if (problem.stage == health::Stage::reported) {
+    const auto since = problem.since.time_since_epoch() / std::chrono::milliseconds(1);
+    problem.notified.page = health::parse_page(fields.get("page")).value_or(health::first_page(since, since));
+  }
   if (const auto backlog = parse_int64(fields.get("backlog")))
     problem.backlog = static_cast<double>(*backlog);
   return {.problems = {std::move(problem)},
@@ -160,7 +177,10 @@ ActiveAlert pack_problem_of(const ActiveAlert& alert, const health::Code& code, 
   problem.lasted = static_cast<double>(std::max<Millis>(now - alert.active_at, 0)) / 1000;
   problem.last_observed = stored_time(alert.unknown_since.value_or(now));
   problem.is_headline = alert.state == AlertState::firing;
-  if (problem.is_headline) problem.stage = health::Stage::reported;
+  if (problem.is_headline) {
+    problem.stage = health::Stage::reported;
+    problem.notified = notified_by(alert);
+  }
   if (code.is_measured()) {
     problem.subject = health::journal_subject(problem.labels);
     problem.precision = "at least";

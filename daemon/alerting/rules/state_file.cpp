@@ -20,13 +20,20 @@ constexpr std::size_t kHeader = kMagic.size() + 8 + 1 + 16 + 1;
 /// The two clocks are read in turn and truncated to milliseconds, so a difference this small is not a step.
 constexpr Millis kClockReadingError = 10;
 
-/// The format has no fields for ActiveAlert::is_expired and ::unconfirmed, so annotations stand for them.
-constexpr std::string_view kExpiredAnnotation = "__expired__", kUnconfirmedAnnotation = "__unconfirmed__";
+/// The format has no fields for ActiveAlert::is_expired, ::unconfirmed and ::page, so annotations stand for
+/// them.
+constexpr std::string_view kExpiredAnnotation = "__expired__", kUnconfirmedAnnotation = "__unconfirmed__",
+                           kPageAnnotation = "__page__";
+
+bool has_stored_fields(const ActiveAlert& alert) {
+  return alert.is_expired || alert.unconfirmed > 0 || alert.page.number > 0;
+}
 
 Labels annotations_to_store(const ActiveAlert& alert) {
   auto out = alert.annotations;
   if (alert.is_expired) out.set(kExpiredAnnotation, "1");
   if (alert.unconfirmed > 0) out.set(kUnconfirmedAnnotation, std::to_string(alert.unconfirmed));
+  if (alert.page.number > 0) out.set(kPageAnnotation, health::print_page(alert.page));
   return out;
 }
 
@@ -36,12 +43,16 @@ void take_stored_fields(ActiveAlert& alert) {
   std::vector<Labels::Pair> pairs(alert.annotations.begin(), alert.annotations.end());
   std::erase_if(pairs, [&alert](const Labels::Pair& pair) {
     if (pair.first == kExpiredAnnotation && pair.second == "1") return alert.is_expired = true;
+    if (pair.first == kPageAnnotation) {
+      if (const auto page = health::parse_page(pair.second); page && page->number > 0) alert.page = *page;
+      return alert.page.number > 0;
+    }
     if (pair.first != kUnconfirmedAnnotation) return false;
     const auto time = parse_int64(pair.second).value_or(0);
     if (time > 0 && time < kLongest && std::to_string(time) == pair.second) alert.unconfirmed = time;
     return alert.unconfirmed > 0;
   });
-  if (alert.is_expired || alert.unconfirmed > 0) alert.annotations = Labels(std::move(pairs));
+  if (has_stored_fields(alert)) alert.annotations = Labels(std::move(pairs));
 }
 
 std::uint32_t crc32c(std::string_view bytes) {
@@ -79,7 +90,7 @@ class Writer {
   }
   void alert(const ActiveAlert& alert) {
     labels(alert.labels);
-    if (alert.is_expired || alert.unconfirmed > 0) {
+    if (has_stored_fields(alert)) {
       labels(annotations_to_store(alert));
     } else {
       labels(alert.annotations);
@@ -267,6 +278,9 @@ void resume_state(SavedState& state, Millis now, std::string_view boot_id, Milli
       move(alert.resolved_at, shift);
       move(alert.keep_firing_since, shift + downtime);
       move(alert.unknown_since, shift + (alert.state == AlertState::pending ? downtime : 0));
+      if (auto& page = alert.page; page.number > 0) {
+        for (auto* const time : {&page.onset, &page.opened, &page.quiet_until}) *time += shift;
+      }
       if (std::chrono::milliseconds(elapsed) > kAlertLifetime) expire(alert);
     }
   }

@@ -76,8 +76,9 @@ AlertViews alerts_of(const rules::RuleEngine& engine, Nanoseconds offset, std::s
   out.shown.reserve(shown);
   for (std::size_t i = 0; i < shown; ++i) {
     out.shown.push_back(copy(*active[i], offset));
-    if (suppression) out.shown.back().suppression = suppression(active[i]->labels);
-    if (delivery && out.shown.back().firing) out.shown.back().delivery = delivery(active[i]->labels);
+    const auto sent = rules::labels_to_send(*active[i]).back();
+    if (suppression) out.shown.back().suppression = suppression(sent);
+    if (delivery && out.shown.back().firing) out.shown.back().delivery = delivery(sent);
   }
   return out;
 }

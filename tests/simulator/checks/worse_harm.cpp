@@ -1,16 +1,14 @@
 #include "tests/simulator/checks/worse_harm.hpp"
 
-#include <set>
-
 namespace qw::sim {
 namespace {
 
-/// daemon/alerting/health/README.md: a doubled number must last for 30 s. It pages at least a minute after
-/// the first page, and five minutes after a later one.
-constexpr int kLastingDoubling = 30, kAfterFirstPage = 60, kAfterLaterPage = 300;
+/// daemon/alerting/health/README.md: a further subject pages at least a minute after the first page, and five
+/// minutes after a later one.
+constexpr int kAfterFirstPage = 60, kAfterLaterPage = 300;
+constexpr int kFailedTogether = 60;
 
-/// Consumers and replicas share a page, which rings again when their number has doubled.
-bool is_counted(Harm harm) {
+bool is_of_named_subject(Harm harm) {
   return harm == Harm::replica_lag || is_of_consumer(harm);
 }
 
@@ -20,7 +18,7 @@ bool WorseHarm::applies_to(const Duty& duty) {
   using enum Harm;
   const auto harm = duty.concern.harm;
   return duty.promise.is_page && (harm == outage || harm == shards_offline || harm == more_shards_offline ||
-                                  harm == split_brain || is_counted(harm));
+                                  harm == split_brain || is_of_named_subject(harm));
 }
 
 WorseHarm::WorseHarm(const Audit& audit, const Duty& duty) : audit_(&audit), duty_(&duty) {
@@ -52,13 +50,22 @@ void WorseHarm::add_link(const Notice& newest) {
 
 /// Whether the page can stand for the harm, because the harm was present between its start and that time.
 bool WorseHarm::is_known_to(const Notice& page, int until) const {
-  // Parts that fail within a minute of the first one count as one fault.
-  const bool is_of_other_part =
-      is_counted(duty_->concern.harm) && std::ranges::count(duty_->covering, &page) == 0;
-  const int lead =
-      is_of_other_part ? std::max(0, duty_->promise.onset + duty_->promise.unbroken - kAfterFirstPage) : 0;
-  return audit_->ever(page.began - lead - audit_->probe_delay(), until - lead + audit_->probe_delay(),
+  if (is_of_named_subject(duty_->concern.harm) && std::ranges::count(duty_->covering, &page) == 0)
+    return has_failed_with(page);
+  return audit_->ever(page.began - audit_->probe_delay(), until + audit_->probe_delay(),
                       [&](int at) { return seems_harmed(daemon_of(page), at); });
+}
+
+/// Whether the harm was present within a minute of the failure of the other subject that the page reports.
+bool WorseHarm::has_failed_with(const Notice& page) const {
+  return std::ranges::any_of(audit_->duties(), [&](const Duty& other) {
+    if (std::ranges::count(other.covering, &page) == 0) return false;
+    int onset = page.began;
+    while (onset > 0 && audit_->is_harmed(other.concern, onset - 1)) --onset;
+    return onset < page.began && audit_->ever(
+                                     onset, onset + kFailedTogether + audit_->probe_delay(),
+                                     [&](int at) { return audit_->is_harmed(duty_->concern, at); });
+  });
 }
 
 bool WorseHarm::seems_harmed(Index daemon, int at) const {
@@ -73,7 +80,8 @@ bool WorseHarm::seems_harmed(Index daemon, int at) const {
 bool WorseHarm::opens_incident(const Notice& notice) const {
   const auto& first = *std::ranges::find(audit_->run().notices, notice.incident, &Notice::incident);
   // A consumer's page stands for each of its symptoms, and an outage stands for its offline shards.
-  const bool is_implied = is_counted(duty_->concern.harm) || duty_->concern.harm == Harm::shards_offline;
+  const bool is_implied =
+      is_of_named_subject(duty_->concern.harm) || duty_->concern.harm == Harm::shards_offline;
   return (is_implied && std::ranges::count(duty_->covering, &first) > 0) || is_known_to(first, first.arrived);
 }
 
@@ -84,26 +92,13 @@ bool WorseHarm::is_muted(const Notice& notice) const {
   });
 }
 
-/// Only the second of the parts that page at the same time doubles their number.
-bool WorseHarm::is_promised(int at) const {
-  if (!is_counted(duty_->concern.harm)) return true;
-  std::set<Index> others;
-  for (const auto& other : audit_->duties()) {
-    if (other.concern.cluster == duty_->concern.cluster && other.concern.part != duty_->concern.part &&
-        other.promise.is_page && other.concern.harm == duty_->concern.harm &&
-        audit_->is_harmed(other.concern, at) && is_any_firing(other.stating, at))
-      others.insert(other.concern.part);
-  }
-  return others.size() == 1;
-}
-
 int WorseHarm::extra_wait(int at) const {
-  if (!is_counted(duty_->concern.harm)) return 0;
-  const bool has_doubled = std::ranges::any_of(audit_->run().notices, [&](const Notice& notice) {
+  if (!is_of_named_subject(duty_->concern.harm)) return 0;
+  const bool has_rung_again = std::ranges::any_of(audit_->run().notices, [&](const Notice& notice) {
     return cluster_of(notice) == duty_->concern.cluster && notice.began < at &&
            !notice.labels.get("worsened").empty();
   });
-  return has_doubled ? kAfterLaterPage : std::max(kLastingDoubling, kAfterFirstPage);
+  return has_rung_again ? kAfterLaterPage : kAfterFirstPage;
 }
 
 bool WorseHarm::is_any_firing(const std::vector<const Notice*>& notices, int at) const {
@@ -112,11 +107,11 @@ bool WorseHarm::is_any_firing(const std::vector<const Notice*>& notices, int at)
 }
 
 bool WorseHarm::has_own_incident(int at) const {
-  return is_any_firing(ringing_, at) || !is_promised(at);
+  return is_any_firing(ringing_, at);
 }
 
 bool WorseHarm::passes_silences(int at) const {
-  return is_any_firing(unmuted_, at) || !is_promised(at);
+  return is_any_firing(unmuted_, at);
 }
 
 }  // namespace qw::sim

@@ -30,8 +30,8 @@ class WorseHarm {
 
   void add_link(const Notice& newest);
   bool is_known_to(const Notice& page, int until) const;
+  bool has_failed_with(const Notice& page) const;
   bool seems_harmed(Index daemon, int at) const;
-  bool is_promised(int at) const;
   bool opens_incident(const Notice& notice) const;
   bool is_muted(const Notice& notice) const;
   bool is_any_firing(const std::vector<const Notice*>& notices, int at) const;

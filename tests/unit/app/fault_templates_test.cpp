@@ -8,11 +8,11 @@
 
 #include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
-#include "daemon/alerting/notify/fault_label.hpp"
 #include "daemon/alerting/rules/builtin_rules.hpp"
 #include "daemon/alerting/rules/scraped_series.hpp"
 #include "daemon/alerting/rules/shipped_fault.hpp"
 #include "daemon/app/inputs.hpp"
+#include "daemon/core/model/fault_label.hpp"
 
 namespace qw {
 namespace {
@@ -60,7 +60,7 @@ TEST(FaultTemplates, YieldWhatTheDaemonSends) {
       auto labels = series;
       labels.set("alertname", rule->name);
       for (const auto& label : rule->labels) labels.set(label.name, label.text.text());
-      const auto fault = notify::fault_of(labels);
+      const auto fault = faults::fault_of(labels);
       EXPECT_EQ(expand_named(rule->labels, "fault", series), fault.name());
       if (fault.summary.empty()) continue;
       EXPECT_EQ(expand_named(rule->annotations, "summary", series), fault.summary);
@@ -100,11 +100,11 @@ TEST(FaultTemplates, NoPageSharesItsFaultWithAWarningOrWithWorseHarm) {
       labels.set("alertname", rule->name);
       labels.set("worsened", "");
       labels.set("severity", "warning");
-      others.insert(notify::fault_of(labels).name());
+      others.insert(faults::fault_of(labels).name());
       labels.set("severity", "critical");
-      pages.insert(notify::fault_of(labels).name());
+      pages.insert(faults::fault_of(labels).name());
       labels.set("worsened", "2");
-      others.insert(notify::fault_of(labels).name());
+      others.insert(faults::fault_of(labels).name());
     }
   }
   for (const auto& page : pages) EXPECT_FALSE(others.contains(page)) << page;
@@ -113,7 +113,7 @@ TEST(FaultTemplates, NoPageSharesItsFaultWithAWarningOrWithWorseHarm) {
 TEST(FaultTemplates, EveryAlertAboutClocksHasTheFaultOfTheSite) {
   for (const auto& rule : exported_alerts()) {
     const Labels labels{{"alertname", rule->name}, {"severity", "critical"}, {"target", "a"}};
-    EXPECT_EQ(notify::fault_of(labels).name() == "clock fault",
+    EXPECT_EQ(faults::fault_of(labels).name() == "clock fault",
               health::topic_of_alert(rule->name) == health::Topic::clock)
         << rule->name;
   }

@@ -1,4 +1,4 @@
-#include "daemon/alerting/notify/fault_label.hpp"
+#include "daemon/core/model/fault_label.hpp"
 
 #include <gtest/gtest.h>
 
@@ -6,6 +6,8 @@
 
 namespace qw::notify {
 namespace {
+
+using faults::fault_of;
 
 Labels labels_of_page(const std::string& name, const Labels& more = {}) {
   Labels out{{"alertname", "Quorumwatch" + name},

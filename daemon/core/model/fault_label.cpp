@@ -1,4 +1,4 @@
-#include "daemon/alerting/notify/fault_label.hpp"
+#include "daemon/core/model/fault_label.hpp"
 
 #include <fmt/format.h>
 
@@ -9,14 +9,20 @@
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/text.hpp"
 
-namespace qw::notify {
+namespace qw::faults {
 namespace {
 
 constexpr std::string_view kBuiltInPrefix = "Quorumwatch";
 
 /// What the alerts of one fault have in common, besides their kind.
 enum class FaultExtent : std::uint8_t { site, daemons, host, target, target_and_host };
-enum class FaultCondition : std::uint8_t { always, redis, whole_cluster };
+enum class FaultCondition : std::uint8_t { always, redis, kafka, whole_cluster };
+
+/// The labels of built-in alerts that name a subject, and those that only describe its state.
+constexpr std::string_view kSubjectLabels =
+    "alertmanager backend consumer_group group host map member name peer rule_group scope slot topic";
+constexpr std::string_view kSymptomLabels =
+    "alarm alertname cause direction impact kind method operation part reason signal state status";
 
 struct FaultKind {
   std::string_view harm = {};  ///< if empty, the words of the alert's name
@@ -25,9 +31,12 @@ struct FaultKind {
   FaultExtent extent = FaultExtent::target;
   std::string_view summary = {};
   std::string_view severity = "critical";  ///< any other severity becomes a part of the value
+  std::string_view subjects = kSubjectLabels;
 };
 
 constexpr std::string_view kSplitBrainSummary = "The cluster has a split brain, or is at risk of one.";
+constexpr std::string_view kLostDataSummary =
+    "The cluster has lost data, or its members hold different data.";
 
 /// The first match counts. A pager does not ring again for an acknowledged group, so different kinds of harm
 /// stay apart: a split brain that follows an outage must page again.
@@ -36,29 +45,41 @@ constexpr std::array kFaultKinds{
     FaultKind{.harm = "split brain",
               .alerts = "IsolatedLeader",
               .condition = FaultCondition::redis,
-              .summary = kSplitBrainSummary},
+              .summary = kSplitBrainSummary,
+              .subjects = "scope"},
     FaultKind{.harm = "split brain",
               .alerts = "SplitBrain SplitBrainAcrossDaemons UnfencedTakeover DivergedWrites",
-              .summary = kSplitBrainSummary},
+              .summary = kSplitBrainSummary,
+              .subjects = "scope"},
     FaultKind{.harm = "lost or inconsistent data",
-              .alerts = "ClusterReset ClusterIdentitySplit EpochRegression MemberDiverged",
-              .summary = "The cluster has lost data, or its members hold different data."},
+              .alerts = "ClusterReset ClusterIdentitySplit EpochRegression",
+              .summary = kLostDataSummary,
+              .subjects = "scope"},
+    FaultKind{.harm = "lost or inconsistent data", .alerts = "MemberDiverged", .summary = kLostDataSummary},
     // Redis serves its clients without the Sentinels' quorum, so this is not an outage.
     FaultKind{.harm = "no failover",
               .alerts = "QuorumLost NoFailOver",
               .condition = FaultCondition::redis,
-              .summary = "Redis Sentinel cannot perform a failover."},
+              .summary = "Redis Sentinel cannot perform a failover.",
+              .subjects = "scope"},
     // Each daemon can observe a different symptom.
     FaultKind{.harm = "outage",
               .alerts = "QuorumLost NoLeader IsolatedLeader TargetDown WritesFailing ReadsFailing "
                         "CommitsHang AlarmActive LocksUnavailable",
               .condition = FaultCondition::whole_cluster,
-              .summary = "The cluster fails to serve requests, or quorumwatch cannot probe it."},
+              .summary = "The cluster fails to serve requests, or quorumwatch cannot probe it.",
+              .subjects = ""},
     FaultKind{.harm = "partial outage",
               .alerts = "QuorumLost NoLeader IsolatedLeader CommitsHang SlotsUnserved RangesUnavailable "
                         "PartitionsLeaderless PartitionsUnderMinIsr",
-              .summary = "Some shards, partitions or locks of the cluster are unavailable."},
-    // The replicas of a target share a page, which rings again when their number has doubled.
+              .summary = "Some shards, partitions or locks of the cluster are unavailable.",
+              .subjects = "scope"},
+    // The members of a Kafka group leave all its topics at once, but a quiet topic gets its backlog later.
+    FaultKind{.alerts = "ConsumerStopped",
+              .condition = FaultCondition::kafka,
+              .extent = FaultExtent::target_and_host,
+              .subjects = "consumer_group"},
+    // Replicas on different hosts share a page.
     FaultKind{.harm = "replication lag", .alerts = "ReplicationLagLong"},
     FaultKind{.alerts = "ReplicationLag"},
     // A failed time server affects every cluster of a site.
@@ -66,28 +87,36 @@ constexpr std::array kFaultKinds{
               .alerts = "HostClockSkewed ClockSkewed ClocksApart ClockOutlier OwnClockOutlier ClockStepped "
                         "ClockUnproved ClockUnsynchronised ClockNearMaxOffset WallClockJumped",
               .extent = FaultExtent::site,
-              .summary = "The clocks of some hosts are wrong or cannot be verified."},
+              .summary = "The clocks of some hosts are wrong or cannot be verified.",
+              .subjects = ""},
     FaultKind{.harm = "unreachable",
               .alerts = "HostUnreachable",
               .extent = FaultExtent::host,
-              .severity = "warning"},
+              .severity = "warning",
+              .subjects = ""},
     FaultKind{.harm = "network fault",
               .alerts = "HostPartitioned MonitorIsolated LinkFault",
               .extent = FaultExtent::host,
-              .summary = "A host is cut off from other hosts, or a network path is faulty."},
+              .summary = "A host is cut off from other hosts, or a network path is faulty.",
+              .subjects = ""},
     // A pause of a daemon affects all its targets.
     FaultKind{.alerts = "RoundsMissed", .extent = FaultExtent::daemons},
     FaultKind{.harm = "heartbeat", .alerts = "Watchdog", .extent = FaultExtent::daemons, .severity = "none"},
 };
 
+bool is_listed(std::string_view names, std::string_view name) {
+  return std::ranges::count(split(names, ' '), name) > 0;
+}
+
 bool is_met(FaultCondition condition, const Labels& labels) {
   if (condition == FaultCondition::redis) return labels.get("system") == "redis";
+  if (condition == FaultCondition::kafka) return labels.get("system") == "kafka";
   return condition == FaultCondition::always || labels.get("scope").empty();
 }
 
 FaultKind fault_kind_of(std::string_view stem, const Labels& labels) {
   for (const auto& kind : kFaultKinds) {
-    if (std::ranges::count(split(kind.alerts, ' '), stem) > 0 && is_met(kind.condition, labels)) return kind;
+    if (is_listed(kind.alerts, stem) && is_met(kind.condition, labels)) return kind;
   }
   return {.extent = FaultExtent::target_and_host};
 }
@@ -146,4 +175,18 @@ Fault fault_of(const Labels& labels) {
   return out;
 }
 
-}  // namespace qw::notify
+FaultPart part_of_fault(const Labels& labels) {
+  const auto alert = labels.get("alertname");
+  // Any label of a user's rule may name its subject.
+  if (!alert.starts_with(kBuiltInPrefix)) return {.subject = labels, .team = {}};
+  const auto kind = fault_kind_of(alert.substr(kBuiltInPrefix.size()), labels);
+  FaultPart out;
+  for (const auto& [name, value] : labels) {
+    if (value.empty()) continue;
+    if (is_listed(kind.subjects, name)) out.subject.set(name, value);
+    if (!is_listed(kSubjectLabels, name) && !is_listed(kSymptomLabels, name)) out.team.set(name, value);
+  }
+  return out;
+}
+
+}  // namespace qw::faults
