@@ -31,6 +31,7 @@ install(FILES SECURITY.md DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT common)
 install(FILES LICENSE CHANGELOG.md DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT local)
 install(FILES config/quorumwatch.example.yml deploy/alertmanager.yml deploy/quorumwatch.tmpl
               dashboards/examples/six-signals.rules.yml dashboards/examples/six-signals.test.yml
+              dashboards/examples/silent-producer.rules.yml dashboards/examples/silent-producer.test.yml
         DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples COMPONENT common)
 file(GLOB drop_ins CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/deploy/systemd/drop-ins/*.conf)
 install(FILES ${drop_ins} DESTINATION ${CMAKE_INSTALL_DOCDIR}/examples/drop-ins COMPONENT common)

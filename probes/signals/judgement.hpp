@@ -59,6 +59,8 @@ class Judgement {
   void add_gaps(std::vector<Warning>& into) const;
   /// Of the consumers that this round has listed, sorted by key. After report().
   std::vector<ConsumerActivity> consumers() const;
+  /// For Round::partitions. Call it once after report().
+  std::vector<ConsumerPartitions> take_partitions() { return consumer_lag_.take_partitions(); }
 
  private:
   ClusterViews views_;

@@ -25,9 +25,9 @@ class SixSignals(unittest.TestCase):
         self.assertEqual([len(printed(info)) for info in ("prom", "promql", "yaml")], [6, 6, 6])
 
     def test_the_rules_pass_their_unit_tests(self):
-        tests = FILE.with_name("six-signals.test.yml")
-        self.succeeds("promtool", "test", "rules", tests)
-        self.succeeds(DAEMON, "test-rules", tests)
+        for tests in (FILE.with_name("six-signals.test.yml"), FILE.with_name("silent-producer.test.yml")):
+            self.succeeds("promtool", "test", "rules", tests)
+            self.succeeds(DAEMON, "test-rules", tests)
 
     def test_every_expression_and_sample_is_valid(self):
         samples = [line.rpartition(" ")[0] for line in "".join(printed("prom")).splitlines()]

@@ -138,7 +138,7 @@ std::string label_values() {
 | `scope` | A shard (named by its slots), a partition or a lock. Only series about such a part of a target have this label. |
 | `window` | The period in which elections are counted: `1m` or `15m` |
 | `port_class` | The system of the target that is probed on this port, or `other`. |
-| `what` | For `quorumwatch_consumer_left_out`, the kind of series that was dropped: `topic` or `partition` |
+| `what` | For `quorumwatch_consumer_left_out`, the kind of series that was dropped: `topic`, `partition` or `topic_counter` |
 )",
       statuses);
 }

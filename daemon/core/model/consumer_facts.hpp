@@ -32,6 +32,7 @@ struct PartitionOwner {
   std::string client_id;
   std::string host;
   std::vector<std::int32_t> partitions;  ///< sorted
+  bool operator==(const PartitionOwner&) const = default;
 };
 
 struct GroupTopic {
@@ -80,6 +81,13 @@ struct TopicLog {
   std::vector<PartitionLog> partitions;  ///< by partition, each once
 };
 
+/// The offsets of a topic, summed over its partitions. A sum is unset if any partition is unknown.
+struct TopicSize {
+  std::string topic;
+  std::optional<std::uint64_t> produced;  ///< the end offsets
+  std::optional<std::uint64_t> retained;  ///< those of them that retention has not deleted
+};
+
 /// A query for the first message at or after `at`. Probes that do not support it ignore it.
 struct OffsetQuestion {
   std::string topic;
@@ -116,7 +124,7 @@ struct FirstReadable {
 /// The configured level of detail of the consumer series.
 struct ConsumerDetail {
   std::uint32_t worst_partitions = 3;   ///< per group and topic, in addition to unhealthy partitions
-  std::uint32_t series_limit = 20'000;  ///< shared by groups and partitions; the rest is only counted
+  std::uint32_t series_limit = 20'000;  ///< of groups, topics and partitions; the rest is only counted
   Nanoseconds window = std::chrono::minutes(1);  ///< over which a consumer is evaluated
   /// Also export the series under the names of Kafka Lag Exporter.
   bool kafka_lag_exporter_names = false;

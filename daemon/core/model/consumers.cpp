@@ -1,14 +1,12 @@
 #include "daemon/core/model/consumers.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
 #include <tuple>
 #include <utility>
 
-#include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw {
@@ -83,8 +81,8 @@ std::string describe_queue(const ConsumerRow& row) {
 
 /// Empty if the status applies to all partitions, or its usual description already fits a part.
 std::string describe_some_partitions(const ConsumerRow& row) {
-  const auto partitions = describe_partitions(row);
-  if (partitions.empty()) return "";
+  if (row.affected_partitions == 0) return "";
+  const auto partitions = fmt::format("{} of {} partitions", row.affected_partitions, row.partitions);
   const std::string_view have = row.affected_partitions == 1 ? "has" : "have";
   if (row.status == ConsumerStatus::stalled)
     return fmt::format("{} {} not advanced, and {}", partitions, have, waiting(row));
@@ -131,13 +129,11 @@ std::optional<ConsumerStatus> consumer_status(std::string_view name) {
 std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples) {
   std::map<std::pair<std::string_view, std::string_view>, ConsumerRow> rows;
   std::map<std::string_view, double> members;
-  std::vector<const PackedLabels*> partition_statuses;
   for (const auto& [series, value] : samples) {
     const auto family = series->family->name;
     if (!family.starts_with(metric::kConsumerPrefix)) continue;
     const auto group = series->labels.get("consumer_group"), topic = series->labels.get("topic");
     if (family == metric::kConsumerMembers && topic.empty()) members[group] = value;
-    if (family == metric::kConsumerPartitionStatus) partition_statuses.push_back(&series->labels);
     if (topic.empty() || !series->labels.get("partition").empty()) continue;
     if (family == metric::kConsumerPartitions) {
       auto& row = rows[{group, topic}];
@@ -159,18 +155,11 @@ std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples) {
     const auto known = std::ranges::find(kOfTopic, family, &std::pair<std::string_view, Field>::first);
     if (known != std::end(kOfTopic)) rows[{group, topic}].*known->second = value;
   }
-  for (const auto* labels : partition_statuses) {
-    const auto row = rows.find({labels->get("consumer_group"), labels->get("topic")});
-    const auto partition = parse_int64(labels->get("partition"));
-    if (row != rows.end() && partition && labels->has("status", name(row->second.status)))
-      row->second.affected.push_back(*partition);
-  }
   std::vector<ConsumerRow> out;
   out.reserve(rows.size());
   for (auto& [key, row] : rows) {
     row.group = key.first;
     row.topic = key.second;
-    std::ranges::sort(row.affected);
     row.queue = row.members || row.unacknowledged || !row.purpose.empty();
     if (row.queue && row.purpose.empty()) row.purpose = purpose_name(QueueUse::work);
     if (const auto count = members.find(key.first); count != members.end()) row.members = count->second;
@@ -182,16 +171,6 @@ std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples) {
   };
   std::ranges::sort(out, {}, rank);
   return out;
-}
-
-std::string describe_partitions(const ConsumerRow& row) {
-  constexpr std::size_t kMaxNamed = 5;
-  if (row.affected_partitions == 0) return "";
-  const auto named = std::span(row.affected).first(std::min(row.affected.size(), kMaxNamed));
-  auto text = fmt::format("{} of {} partitions", row.affected_partitions, row.partitions);
-  if (named.empty()) return text;
-  return fmt::format("{} ({}{})", text, fmt::join(named, ", "),
-                     named.size() < row.affected_partitions ? " and others" : "");
 }
 
 std::string describe(const ConsumerRow& row) {
@@ -265,19 +244,6 @@ std::string describe(const ConsumerRow& row) {
   }
   if (row.messages.value_or(0) == 0) return "no backlog";
   return row.catch_up_seconds ? "catching up" : "keeping up";
-}
-
-std::string describe_without_counts(ConsumerRow row) {
-  if (row.status == ConsumerStatus::stalled) {
-    if (row.unacknowledged > 0.0)
-      return fmt::format("messages are delivered but not acknowledged{}", scheduling_hint(row));
-    row.members.reset();
-  }
-  // Which partitions are slow changes from poll to poll.
-  const bool is_partly_slow =
-      row.status == ConsumerStatus::slow && std::exchange(row.affected_partitions, 0) > 0;
-  row.messages = row.blocked = std::nullopt;
-  return describe(row) + (is_partly_slow ? " on some partitions" : "");
 }
 
 }  // namespace qw

@@ -65,7 +65,6 @@ struct ConsumerRow {
   bool purpose_inferred = false;
   /// Both are 0 unless the status applies to only some partitions.
   std::size_t partitions = 0, affected_partitions = 0;
-  std::vector<std::int64_t> affected = {};  ///< those of them that have series, in order
 };
 
 /// "billing on orders"; a queue's name alone where there is no group.
@@ -76,10 +75,5 @@ std::vector<ConsumerRow> consumers_of(std::span<const Sample> samples);
 
 /// Why it is so, in words for a person on call: "the group has no members, and 8705 messages wait".
 std::string describe(const ConsumerRow& row);
-/// For a label value: describes a stopped, stalled, slow or blocked consumer without numbers that keep
-/// changing.
-std::string describe_without_counts(ConsumerRow row);
-/// "2 of 50 partitions (17, 42)". Empty if the status applies to all partitions.
-std::string describe_partitions(const ConsumerRow& row);
 
 }  // namespace qw

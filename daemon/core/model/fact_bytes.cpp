@@ -10,7 +10,7 @@ std::size_t fact_bytes(const Facts& facts) {
   auto bytes = std::apply([&](auto... list) { return (bytes_of(facts.*list) + ...); }, kFactLists);
   for (const auto& group : facts.groups) {
     bytes += bytes_of(group.topics);
-    for (const auto& topic : group.topics) bytes += bytes_of(topic.commits);
+    for (const auto& topic : group.topics) bytes += bytes_of(topic.commits) + bytes_of(topic.owners);
   }
   for (const auto& topic : facts.topics) bytes += bytes_of(topic.partitions);
   for (const auto& view : facts.views) bytes += bytes_of(view.peers);

@@ -438,6 +438,7 @@ struct Facts {
   std::vector<RiskySetting> risky_settings = {};  ///< likewise
   std::vector<Headroom> headroom = {};
   std::vector<MemberRoundTrip> member_round_trips = {};
+  std::vector<TopicSize> topic_sizes = {};
 
   /// Appends what `other` found out; the traits stay.
   void append(Facts&& other);
@@ -453,7 +454,7 @@ inline constexpr auto kFactLists = std::make_tuple(
     &Facts::name_answers, &Facts::backends, &Facts::shard_replicas, &Facts::responded, &Facts::peer_traffic,
     &Facts::service, &Facts::pending_work, &Facts::processes, &Facts::histories, &Facts::replaced_histories,
     &Facts::applied_states, &Facts::observations, &Facts::requirements, &Facts::risky_settings,
-    &Facts::headroom, &Facts::member_round_trips);
+    &Facts::headroom, &Facts::member_round_trips, &Facts::topic_sizes);
 
 /// The position of a list in kFactLists: `fact_list_index(&Facts::warnings)`.
 template <class Fact>

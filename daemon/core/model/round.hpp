@@ -7,6 +7,7 @@
 #include "daemon/core/base/error.hpp"
 #include "daemon/core/base/time.hpp"
 #include "daemon/core/model/consumer_activity.hpp"
+#include "daemon/core/model/consumer_partitions.hpp"
 #include "daemon/core/model/page_layout.hpp"
 #include "daemon/core/model/round_facts.hpp"
 
@@ -52,8 +53,9 @@ struct Round {
   bool derived = false;
   PageLayoutPtr layout = nullptr;  ///< of exactly these samples; null: whoever needs one makes it
   TuningPtr tuning = nullptr;      ///< the thresholds and labels that applied to this round
-  std::shared_ptr<const Risks> risks = nullptr;  ///< from the latest round that listed them
-  std::vector<ConsumerActivity> consumers = {};  ///< by key; empty if the round defers the listing
+  std::shared_ptr<const Risks> risks = nullptr;     ///< from the latest round that listed them
+  std::vector<ConsumerActivity> consumers = {};     ///< by key; empty if the round defers the listing
+  std::vector<ConsumerPartitions> partitions = {};  ///< by key; only of consumers that lag or are unhealthy
 };
 using RoundPtr = std::shared_ptr<const Round>;
 

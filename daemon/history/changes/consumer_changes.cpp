@@ -6,9 +6,10 @@
 #include <utility>
 
 #include "daemon/core/base/duration.hpp"
+#include "daemon/core/model/affected_partitions.hpp"
 #include "daemon/core/model/consumers.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
-#include "daemon/core/model/stalled_owners.hpp"
 #include "daemon/core/model/system_profile.hpp"
 #include "daemon/history/changes/finders.hpp"
 
@@ -110,7 +111,7 @@ std::string name_culprit(const ConsumerRow& row, const Backlog* said) {
 }
 
 /// Each status is a condition of its own: when one takes the place of another, one ends and one begins.
-void find_status(const ConsumerRow& row, const Backlog* said, const StalledOwners& stalled, Findings& out) {
+void find_status(const Round& round, const ConsumerRow& row, const Backlog* said, Findings& out) {
   // What cannot be asked is neither wrong nor over.
   if (row.status == ConsumerStatus::unknown) return;
   const auto subject = name_of(Pair{row.group, row.topic});
@@ -122,13 +123,13 @@ void find_status(const ConsumerRow& row, const Backlog* said, const StalledOwner
   }
   const auto severity = severity_of(row.status);
   if (!severity) return;
-  const auto owners = describe_owners(stalled.of(row.group, row.topic));
+  const auto owners = describe_owners(partitions_with_status(round, row).owners);
   out.holds({.kind = Kind::consumer,
              .severity = *severity,
              .what = std::string(name(row.status)),
              .subject = subject,
              .text = fmt::format("{}; {}{}{}", name(row.status), describe(row), name_culprit(row, said),
-                                 owners.empty() ? "" : "; stalled " + owners),
+                                 owners.empty() ? "" : fmt::format("; {} {}", name(row.status), owners)),
              .evidence = evidence_of(row),
              .size = row.messages,
              .alert = alert_for(row.status)});
@@ -238,11 +239,8 @@ void find_consumers(const Round& round, const Picked& samples, Memory& memory, F
   for (const auto& one : round.facts->backlogs) {
     if (wanted.contains({one.group, one.topic})) backlogs[{one.group, one.topic}] = &one;
   }
-  if (!wanted.empty()) {
-    const StalledOwners stalled(round);
-    for (const auto& row : rows_of(samples, wanted))
-      find_status(row, backlogs[{row.group, row.topic}], stalled, out);
-  }
+  for (const auto& row : rows_of(samples, wanted))
+    find_status(round, row, backlogs[{row.group, row.topic}], out);
   find_recovered_lag(samples, out);
   find_counts(samples, memory.counters, out);
 }

@@ -16,8 +16,9 @@
 /// later version reads old recordings (tests/unit/history/recording/old).
 namespace qw::recording {
 
-/// Between the elements of a list, and between the fields of one element, by how deep the list lies.
-inline constexpr std::string_view kBetweenElements = ",;";
+/// Between the elements of a list, and between the fields of one element, by how deep the list lies. The
+/// deepest lists hold only numbers.
+inline constexpr std::string_view kBetweenElements = ",;+";
 inline constexpr std::string_view kBetweenFields = ":/";
 /// These and all control characters are percent-encoded. The second set applies within lists.
 inline constexpr std::string_view kEscaped = " %", kEscapedInLists = " %,;:/";
@@ -138,7 +139,8 @@ inline constexpr std::array<std::string_view, std::tuple_size_v<decltype(kFactLi
     "requirement",
     "risky_setting",
     "headroom",
-    "member_trip"};
+    "member_trip",
+    "topic_size"};
 
 // `io(NAME, FIELD, DEFAULT)`; a field that has its default is not written. A list element begins with a field
 // that is never missing.
@@ -337,11 +339,18 @@ void fields(auto& io, Is<Commit> auto& x) {
   io("committed", x.committed);
 }
 
+void fields(auto& io, Is<PartitionOwner> auto& x) {
+  io("partitions", x.partitions);
+  io.text("client_id", x.client_id, Text::other);
+  io.text("host", x.host, Text::member);
+}
+
 void fields(auto& io, Is<GroupTopic> auto& x) {
   io.text("topic", x.topic, Text::topic);
   io("commits", x.commits);
   io("assigned", x.assigned);
   io("subscribed", x.subscribed);
+  io("owners", x.owners);
 }
 
 void fields(auto& io, Is<ConsumerGroup> auto& x) {
@@ -373,6 +382,12 @@ void fields(auto& io, Is<TopicLog> auto& x) {
   io("deletes", x.deletes, true);
   io("producers_stamp", x.producers_stamp);
   io("partitions", x.partitions);
+}
+
+void fields(auto& io, Is<TopicSize> auto& x) {
+  io.text("topic", x.topic, Text::topic);
+  io("produced", x.produced);
+  io("retained", x.retained);
 }
 
 void fields(auto& io, Is<OffsetAt> auto& x) {

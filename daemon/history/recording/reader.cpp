@@ -187,7 +187,7 @@ class Fields {
 template <class Fact>
 constexpr bool kIsAboutConsumers =
     std::same_as<Fact, Backlog> || std::same_as<Fact, ConsumerGroup> || std::same_as<Fact, TopicLog> ||
-    std::same_as<Fact, OffsetAt> || std::same_as<Fact, FirstReadable>;
+    std::same_as<Fact, OffsetAt> || std::same_as<Fact, FirstReadable> || std::same_as<Fact, TopicSize>;
 
 template <class T>
 T blank() {

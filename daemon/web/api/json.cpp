@@ -4,8 +4,8 @@
 
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/core/base/utf8.hpp"
+#include "daemon/core/model/affected_partitions.hpp"
 #include "daemon/core/model/consumers.hpp"
-#include "daemon/core/model/stalled_owners.hpp"
 #include "daemon/core/model/wires.hpp"
 #include "daemon/history/recording/fact_fields.hpp"
 #include "daemon/web/api/json_stream.hpp"
@@ -45,7 +45,8 @@ constexpr std::array kFactKeys{
     "trains", "clocks", "clock_states", "local_clocks", "readings", "warnings", "unanswered", "grants",
     "lock_claims", "backlogs", "views", "writers", "names", "name_answers", "backends", "shard_replicas",
     "responded", "peer_traffic", "service", "pending_work", "processes", "histories", "replaced_histories",
-    "applied_states", "observations", "requirements", "risky_settings", "headroom", "member_round_trips"};
+    "applied_states", "observations", "requirements", "risky_settings", "headroom", "member_round_trips",
+    "topic_sizes"};
 // clang-format on
 static_assert(kFactKeys.size() == recording::kFactWords.size());
 
@@ -244,10 +245,21 @@ void write_owner(const PartitionOwner& owner, JsonStream& out) {
   out.key("partitions").value(json::array(owner.partitions.begin(), owner.partitions.end()));
 }
 
+void write_lateness(const Round& round, const ConsumerRow& row, JsonStream& out) {
+  if (const auto threshold = exceeded_threshold(round, row))
+    out.key("exceeded_threshold_seconds").value(number(*threshold));
+  const auto affected = affected_partitions(round, row);
+  if (affected.ids.empty()) return;
+  out.key("partitions").value(affected.total);
+  out.key("affected_partitions").value(affected.ids.size());
+  if (affected.owners.empty()) return;
+  out.key("owners").objects(affected.owners, write_owner);
+  if (row.status == ConsumerStatus::stalled) out.key("stalled_owners").objects(affected.owners, write_owner);
+}
+
 /// For people and their scripts: why each group is behind, the worst first. All numbers are in the samples.
 void write_consumers(const Round& round, JsonStream& list) {
   constexpr std::size_t kMaxConsumers = 100;
-  const StalledOwners stalled(round);
   const auto rows = consumers_of(round.samples);
   list.objects(std::span(rows).first(std::min(rows.size(), kMaxConsumers)),
                [&](const auto& row, JsonStream& out) {
@@ -255,8 +267,7 @@ void write_consumers(const Round& round, JsonStream& list) {
                  out.key("topic").value(text(row.topic));
                  out.key("status").text(qw::name(row.status));
                  out.key("cause").text(describe(row));
-                 if (const auto owners = stalled.of(row.group, row.topic); !owners.empty())
-                   out.key("stalled_owners").objects(owners, write_owner);
+                 write_lateness(round, row, out);
                  out.key("lag_messages").value(number_or_null(row.messages));
                  out.key("lag_seconds").value(number_or_null(row.seconds));
                  out.key("lag_is_lower_bound").value(std::isinf(row.error_seconds.value_or(0)));

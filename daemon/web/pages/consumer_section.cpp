@@ -4,10 +4,9 @@
 #include <cmath>
 #include <tuple>
 
+#include "daemon/core/model/affected_partitions.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
-#include "daemon/core/model/stalled_owners.hpp"
-#include "daemon/core/model/tuning.hpp"
 #include "daemon/web/pages/lag_cells.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
@@ -24,17 +23,6 @@ struct Consumer {
   ConsumerRow row;
   std::optional<double> exceeded;  ///< the highest lag threshold that the consumer is past
 };
-
-std::optional<double> exceeded_threshold(const Round& round, const ConsumerRow& row) {
-  const auto set = round.tuning ? round.tuning->thresholds_of(row.group, row.topic) : Thresholds();
-  if (const auto critical = set[Threshold::consumer_lag_critical]; critical && row.seconds > critical)
-    return critical;
-  // As in QuorumwatchConsumerLagging: the default does not apply to a job that commits at its own pace.
-  const bool own_pace = row.status == ConsumerStatus::ok && !row.queue && row.members == 0.0;
-  if (own_pace && !set[Threshold::consumer_lag]) return std::nullopt;
-  const double warning = set.effective(Threshold::consumer_lag);
-  return row.seconds > warning ? std::optional(warning) : std::nullopt;
-}
 
 SeriesPtr series_of(const Consumer& consumer) {
   return find_series(*consumer.round, metric::kConsumerLagSeconds,
@@ -91,16 +79,37 @@ std::vector<Consumer> consumers_by_lag(const Round& round) {
   return out;
 }
 
-void write_target_consumer(Html& html, const Consumer& consumer, const StalledOwners& stalled,
-                           const View& view) {
+/// The time to catch up is also absent where it would be noise, so only the status shows that there is none.
+bool is_falling_behind(const ConsumerRow& row) {
+  using enum ConsumerStatus;
+  return row.status == stopped || row.status == stalled || row.status == blocked || row.status == slow;
+}
+
+void write_reasons(Html& html, const Consumer& consumer) {
+  const auto& row = consumer.row;
+  const auto write = [&html](const std::string& text, const AffectedPartitions& affected) {
+    const auto owners = describe_owners(affected.owners);
+    html.leaf("p", {{"class", "soft"}},
+              text + (affected.ids.empty() ? "" : " on " + name_partitions(affected)) +
+                  (owners.empty() ? "" : ": " + owners));
+  };
+  if (row.status < ConsumerStatus::parked) write(describe(row), {});
+  const auto with_status = partitions_with_status(*consumer.round, row);
+  if (!with_status.ids.empty()) write(std::string(name(row.status)), with_status);
+  if (!consumer.exceeded) return;
+  auto late = partitions_beyond(*consumer.round, row, *consumer.exceeded);
+  if (late.ids == with_status.ids) late.owners.clear();
+  write("lag exceeds the threshold of " + duration(consumer.exceeded), late);
+}
+
+void write_target_consumer(Html& html, const Consumer& consumer, const View& view) {
   const auto& row = consumer.row;
   const auto line = html.in("tr");
   html.leaf("th", {{"scope", "row"}, {"class", "member"}}, name_consumer(row.group, row.topic));
   html.leaf("td", {{"data-n", "lag"}, {"class", "number"}}, describe_consumer_lag(row));
   html.leaf("td", {{"data-n", "messages"}, {"class", "number"}}, number(row.messages));
   write_trend(html, trend_of(view, series_of(consumer)));
-  if (row.messages == 0.0 ||
-      (row.status == ConsumerStatus::ok && !consumer.exceeded && !row.catch_up_seconds)) {
+  if (row.messages == 0.0 || (!row.catch_up_seconds && !is_falling_behind(row))) {
     html.leaf("td", {{"data-n", "time to catch up"}}, "");
   } else {
     write_catch_up(html, row.catch_up_seconds);
@@ -113,11 +122,7 @@ void write_target_consumer(Html& html, const Consumer& consumer, const StalledOw
     html.leaf("span", {{"class", is_fine ? "good" : "bad"}},
               fmt::format("{} {}", is_fine ? "\xE2\x9C\x93" : "!", name(row.status)));
   }
-  if (!is_fine) html.leaf("p", {{"class", "soft"}}, describe(row));
-  if (consumer.exceeded)
-    html.leaf("p", {{"class", "soft"}}, "lag exceeds the threshold of " + duration(consumer.exceeded));
-  if (const auto owners = describe_owners(stalled.of(row.group, row.topic)); !owners.empty())
-    html.leaf("p", {{"class", "soft"}}, "Stalled " + owners);
+  write_reasons(html, consumer);
 }
 
 }  // namespace
@@ -130,15 +135,13 @@ void write_target_consumers(const View& view, const Round& round, Html& html) {
   auto consumers = consumers_by_lag(round);
   if (consumers.empty()) return;
   {
-    const StalledOwners stalled(round);
     const auto section = begin_section(html, "consumers", "Consumers");
     const TableLayout layout{
         .columns = {"group and topic", "lag", "messages", "trend", "time to catch up", "status"},
         .limits = {.rows = kConsumers.rows, .bytes = 40'000},
         .more = "; the search finds any of them by name"};
-    write_table(html, layout, consumers, [&](Html& row, const auto& consumer) {
-      write_target_consumer(row, consumer, stalled, view);
-    });
+    write_table(html, layout, consumers,
+                [&](Html& row, const auto& consumer) { write_target_consumer(row, consumer, view); });
   }
   write_purposes(std::move(consumers), html);
 }

@@ -6,6 +6,7 @@
 #include <string>
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/warnings.hpp"
+#include "probes/signals/consumers/catch_up.hpp"
 #include "probes/signals/consumers/consumer_metrics.hpp"
 #include "probes/signals/consumers/pause_samples.hpp"
 
@@ -86,8 +87,8 @@ class QueueWriter {
     if (!pace) return;
     add(consumer_metrics::kRate, pace->in, {"direction", "in"});
     add(consumer_metrics::kRate, pace->out, {"direction", "out"});
-    if (pace->out > pace->in)
-      add(consumer_metrics::kCatchUp, static_cast<double>(queue_.depth()) / (pace->out - pace->in));
+    if (const auto time = time_to_catch_up(static_cast<double>(queue_.depth()), *pace))
+      add(consumer_metrics::kCatchUp, *time);
   }
   void count(const MetricFamily& family, std::uint64_t value, Samples::Label more = {}) {
     add(family, static_cast<double>(value), more);

@@ -45,6 +45,20 @@ bool lacks_coordinator(const Facts& facts) {
   });
 }
 
+/// Dead letters need no consumer, so their backlog is neither late nor lost.
+void park(Consumer& consumer) {
+  consumer.status = ConsumerStatus::parked;
+  consumer.activity.reset();
+  consumer.unread = consumer.lost = 0;
+  for (auto& place : consumer.places) place.status = ConsumerStatus::parked;
+}
+
+/// A consumer that is up to date always has some backlog, and listing it would only cost memory.
+bool may_need_explanation(const ConsumerReport& report, const ConsumerDetail& detail) {
+  if (report.consumer->status != ConsumerStatus::ok) return report.consumer->status != ConsumerStatus::parked;
+  return report.sum.seconds && report.sum.seconds->value >= seconds(least_notable_lag(detail));
+}
+
 struct Hash {
   using is_transparent = void;
   std::size_t operator()(std::string_view text) const { return std::hash<std::string_view>()(text); }
@@ -56,6 +70,10 @@ struct ConsumerLag::State {
   std::size_t unexported = 0;  ///< groups on topics that series_limit left out of the last report
   ConsumerDetail detail;
   PartitionLogs logs;
+  PartitionOwners owners;
+  TopicCounts topics;
+  std::vector<ConsumerPartitions> partitions;  ///< of the last report
+  std::vector<PartitionLag> lagging;           ///< of one consumer; kept for its capacity
   std::unordered_map<std::string, std::unique_ptr<Group>, Hash, std::equal_to<>> groups;
   std::uint32_t round = 0;
   std::uint32_t look = 0;
@@ -91,7 +109,7 @@ struct ConsumerLag::State {
   void take_answers(const std::vector<OffsetAt>& answers);
   void plan_questions();
   void judge_all();
-  ConsumerReport report_on(const Group& group, Consumer& consumer) const;
+  ConsumerReport report_on(const Group& group, Consumer& consumer);
 };
 
 ConsumerLag::ConsumerLag() : state_(std::make_unique<State>()) {}
@@ -153,13 +171,15 @@ std::vector<OffsetQuestion> ConsumerLag::ask_offsets() {
 }
 
 void ConsumerLag::State::take_up(const Facts& facts) {
+  detail = facts.traits.consumers;
+  topics.observe(facts.topic_sizes, detail);
   if (facts.groups.empty() && facts.topics.empty() && facts.unanswered.empty() && groups.empty()) return;
   told = true;
   const bool may_hide_groups = lacks_coordinator(facts);
   incomplete = may_hide_groups || !facts.unanswered.empty();
-  detail = facts.traits.consumers;
   for (const auto& topic : facts.topics) logs.observe(topic, round);
   for (const auto& group : facts.groups) take_up(group);
+  owners.keep_only(round);
   if (!may_hide_groups) forget_groups();
   for (auto& [name, group] : groups) {
     if (group->round == round) reads.consider(*group, round);
@@ -183,6 +203,7 @@ void ConsumerLag::State::take_up(const ConsumerGroup& told_group) {
     return;
   group.missing_rounds = 0;
   follow(group, told_group, logs, round, detail);
+  owners.observe(told_group, round);
   now = std::max(now, told_group.asked.received);
 }
 
@@ -320,6 +341,7 @@ void ConsumerLag::State::judge_all() {
     for (auto& consumer : group->consumers) {
       if (group->round == round) {
         evaluate_consumer(*group, consumer, window_of(detail, name, consumer.topic), round);
+        if (group->has_no_members() && is_for_dead_letters(detail, name, consumer.topic)) park(consumer);
         choose_partitions(*group, consumer, detail);
       } else {
         consumer.status = consumer.is_forgotten() ? ConsumerStatus::forgotten : ConsumerStatus::unknown;
@@ -330,12 +352,18 @@ void ConsumerLag::State::judge_all() {
   }
 }
 
-ConsumerReport ConsumerLag::State::report_on(const Group& group, Consumer& consumer) const {
+ConsumerReport ConsumerLag::State::report_on(const Group& group, Consumer& consumer) {
   ConsumerReport report{.group = &group,
                         .consumer = &consumer,
                         .sum = {},
                         .told = group.round == round || consumer.is_forgotten()};
-  if (report.told) report.sum = summarize(group, consumer, round);
+  lagging.clear();
+  if (report.told) report.sum = summarize(group, consumer, round, lagging);
+  const auto key = consumer_key(group.name, consumer.topic);
+  report.owners = owners.find(key);
+  if (!lagging.empty() && may_need_explanation(report, detail))
+    partitions.push_back(
+        {.key = key, .total = consumer.places.size(), .lagging = lagging, .owners = report.owners});
   if (const auto& lag = report.sum.seconds; lag && consumer.activity)
     consumer.activity->least_lag = lag->value - lag->below;
   const auto& tie = logs.tie();
@@ -353,7 +381,12 @@ void ConsumerLag::report(SteadyTime now, Samples& out) {
   state.questions = std::vector<OffsetQuestion>();
   state.asked = std::vector<PartitionState*>();
   state.unexported = 0;
-  if (!state.told || state.groups.empty()) return;
+  state.partitions.clear();
+  if (!state.told || state.groups.empty()) {
+    std::vector<ConsumerReport> none;
+    if (!state.topics.empty()) write_consumers(none, state.topics, state.detail, state.round, out);
+    return;
+  }
   if (!state.deferred) state.judge_all();
   std::vector<ConsumerReport> reports;
   reports.reserve(state.groups.size());
@@ -362,7 +395,7 @@ void ConsumerLag::report(SteadyTime now, Samples& out) {
       reports.push_back(state.report_on(*group, consumer));
     }
   }
-  state.unexported = write_consumers(reports, state.detail, state.round, out);
+  state.unexported = write_consumers(reports, state.topics, state.detail, state.round, out);
   if (state.detail.kafka_lag_exporter_names) {
     write_kafka_lag_exporter(reports, state.logs, state.detail, state.round, out);
   }
@@ -378,6 +411,14 @@ void ConsumerLag::add_gaps(std::vector<Warning>& into) const {
                        std::to_string(state_->unexported) +
                            " consumer group and topic pairs have no series: raise "
                            "'series_limit', or exclude groups or topics"));
+  if (!state_->topics.empty() && state_->topics.left_out() > 0)
+    into.push_back(hint(std::to_string(state_->topics.left_out()) +
+                        " topics have no message counter: raise 'series_limit', or exclude topics"));
+}
+
+std::vector<ConsumerPartitions> ConsumerLag::take_partitions() {
+  std::ranges::sort(state_->partitions, {}, &ConsumerPartitions::key);
+  return std::exchange(state_->partitions, {});
 }
 
 void ConsumerLag::add_activity(std::vector<ConsumerActivity>& into) const {

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "daemon/core/model/consumer_activity.hpp"
+#include "daemon/core/model/consumer_partitions.hpp"
 #include "daemon/core/model/facts.hpp"
 
 namespace qw::signals {
@@ -32,6 +33,8 @@ class ConsumerLag {
   void add_gaps(std::vector<Warning>& into) const;
   /// As Judgement::consumers(), in any order.
   void add_activity(std::vector<ConsumerActivity>& into) const;
+  /// As Judgement::take_partitions().
+  std::vector<ConsumerPartitions> take_partitions();
 
   static std::span<const MetricFamily* const> families();
 

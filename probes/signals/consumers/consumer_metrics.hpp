@@ -57,7 +57,9 @@ inline constexpr MetricFamily kRate{"quorumwatch_consumer_messages_per_second", 
                                     "consumer_group topic direction"};
 inline constexpr MetricFamily kCatchUp{
     metric::kConsumerCatchUpSeconds, gauge,
-    "Time until the group catches up at its current rate. Absent if the group is not catching up.",
+    "Time until the group catches up at its current rate. Absent unless it consumes at least 10% more than "
+    "is "
+    "produced, and while its backlog is no more than what arrived in about one consumer_window.",
     "consumer_group topic"};
 inline constexpr MetricFamily kSkew{"quorumwatch_consumer_lag_skew_ratio", gauge,
                                     "Ratio of the highest partition lag to the mean partition lag, in "
@@ -82,6 +84,20 @@ inline constexpr MetricFamily kPartitionStatus{metric::kConsumerPartitionStatus,
                                                "1 for the partition's current status, unless it is ok. "
                                                "Exported only for the most lagging and unhealthy partitions.",
                                                "consumer_group topic partition status"};
+inline constexpr MetricFamily kPartitionOwner{
+    .name = "quorumwatch_consumer_partition_owner_info",
+    .type = gauge,
+    .help =
+        "1 for the consumer instance to which the partition is assigned. Exported only for the most lagging "
+        "and unhealthy partitions.",
+    .labels = "consumer_group topic partition client_id client_host"};
+inline constexpr MetricFamily kTopicMessages{
+    .name = "quorumwatch_topic_messages_total",
+    .type = counter,
+    .help =
+        "Messages that were produced to the topic: the sum of its log end offsets, which includes "
+        "transaction markers. Absent while the end offset of a partition is unknown.",
+    .labels = "topic"};
 inline constexpr MetricFamily kMembers{
     metric::kConsumerMembers, gauge,
     "Active members of the consumer group. With a `topic` label, the number of consumers of that queue.",
@@ -92,10 +108,11 @@ inline constexpr MetricFamily kRebalances{
 inline constexpr MetricFamily kRebalanceSeconds{
     "quorumwatch_consumer_rebalance_seconds_total", counter,
     "Time that the consumer group spent rebalancing, as observed by probes.", "consumer_group"};
-inline constexpr MetricFamily kLeftOut{"quorumwatch_consumer_left_out", gauge,
-                                       "Consumer group and topic pairs, and individual partitions, whose "
-                                       "series were dropped because of series_limit.",
-                                       "what"};
+inline constexpr MetricFamily kLeftOut{
+    "quorumwatch_consumer_left_out", gauge,
+    "Consumer group and topic pairs, individual partitions and topic counters whose "
+    "series were dropped because of series_limit.",
+    "what"};
 inline constexpr MetricFamily kUnacknowledged{
     metric::kConsumerUnacknowledgedMessages, gauge,
     "Messages in the queue's lag that were delivered but not yet acknowledged.", "consumer_group topic"};
@@ -103,7 +120,8 @@ inline constexpr MetricFamily kRedelivered{"quorumwatch_consumer_redelivered_tot
                                            "Message redeliveries from the queue.", "consumer_group topic"};
 inline constexpr MetricFamily kDeadLetters{
     "quorumwatch_consumer_dead_letters", gauge,
-    "Failed messages that are in a dead-letter queue (parked), or that remain in their own queue because no "
+    "Failed messages that are in a dead-letter queue or topic (parked), or that remain in their own queue "
+    "because no "
     "other queue accepts them or a Redis worker has rejected them (undeliverable).",
     "consumer_group topic state"};
 inline constexpr MetricFamily kDropped{
@@ -147,6 +165,7 @@ inline constexpr const MetricFamily* kFamilies[] = {
     &kCatchUp,         &kSkew,         &kStatus,      &kPartitionMessages, &kPartitionSeconds,
     &kPartitionStatus, &kMembers,      &kRebalances,  &kRebalanceSeconds,  &kLeftOut,
     &kUnacknowledged,  &kRedelivered,  &kDeadLetters, &kDropped,           &kPurpose,
-    &kPartitions,      &kAllowedPause, &kPause,       &kPauseLimit};
+    &kPartitions,      &kAllowedPause, &kPause,       &kPauseLimit,        &kPartitionOwner,
+    &kTopicMessages};
 
 }  // namespace qw::signals::consumer_metrics

@@ -15,7 +15,7 @@ namespace {
 constexpr std::size_t kMostOfTopic = 19;
 /// Without those for which is_only_for_queues() holds.
 constexpr std::size_t kLogStatuses = kConsumerStatuses - 5;
-constexpr std::size_t kMostOfPartition = 3;
+constexpr std::size_t kMostOfPartition = 4;
 
 std::string_view method(DatedBy by) {
   switch (by) {
@@ -37,17 +37,35 @@ bool is_informative(const LagSeconds& lag) {
 class Writer {
  public:
   Writer(const ConsumerDetail& detail, std::size_t reports, std::uint32_t round, Samples& out)
-      : limit_(detail.series_limit),
+      : detail_(detail),
+        limit_(detail.series_limit),
         all_statuses_(reports * kLogStatuses * 2 <= limit_),
         round_(round),
         out_(out) {}
 
   bool has_room(std::size_t series) const { return count_ + series <= limit_; }
 
+  void write_dead_letter_topics(const TopicCounts& topics) {
+    count_ += topics.write_dead_letters(limit_ - count_, out_);
+  }
+  /// Leaves up to half of the remaining room to `partitions`.
+  void write_counters(TopicCounts& topics, std::size_t partitions) {
+    const auto room = limit_ - std::min(limit_, count_);
+    count_ += topics.write_counters(room - std::min(room / 2, partitions * kMostOfPartition), out_);
+  }
+
   void write_topic(const ConsumerReport& report) {
     group_ = report.group->name;
     topic_ = report.consumer->topic;
     write_statuses(*report.consumer);
+    // Dead letters are counted once for each topic, unless only a group is declared.
+    if (report.sum.unknown == 0 && report.sum.messages && is_for_dead_letters(detail_, group_, topic_) &&
+        !is_for_dead_letters(detail_, "", topic_))
+      add(consumer_metrics::kDeadLetters, *report.sum.messages, {"state", "parked"});
+    if (report.consumer->status == ConsumerStatus::parked) {
+      add(consumer_metrics::kMessages, report.sum.messages);
+      return;
+    }
     add(consumer_metrics::kLost, static_cast<double>(report.consumer->lost));
     if (!report.told) return;
     write_extent(*report.consumer);
@@ -94,6 +112,7 @@ class Writer {
         lag && is_informative(*lag)) {
       add(consumer_metrics::kPartitionSeconds, lag->value, {"partition", partition});
     }
+    write_owner(report, place, partition);
     if (place.status == ConsumerStatus::ok) return;
     out_.add(consumer_metrics::kPartitionStatus, 1,
              {{"consumer_group", group_},
@@ -118,6 +137,20 @@ class Writer {
     out_.add(family, value, {{"consumer_group", group_}, {"topic", topic_}, label});
     ++count_;
   }
+  void write_owner(const ConsumerReport& report, const Place& place, std::string_view partition) {
+    if (!report.owners) return;
+    const auto owner = std::ranges::find_if(*report.owners, [&place](const PartitionOwner& one) {
+      return std::ranges::binary_search(one.partitions, place.partition);
+    });
+    if (owner == report.owners->end()) return;
+    out_.add(consumer_metrics::kPartitionOwner, 1,
+             {{"consumer_group", group_},
+              {"topic", topic_},
+              {"partition", partition},
+              {"client_id", owner->client_id},
+              {"client_host", owner->host}});
+    ++count_;
+  }
   void write_extent(const Consumer& consumer) {
     if (consumer.status == ConsumerStatus::ok) return;
     const auto affected = std::ranges::count(consumer.places, consumer.status, &Place::status);
@@ -129,12 +162,12 @@ class Writer {
     const auto held = consumer.held | consumer.held_before;
     for (std::size_t i = 0; i < kConsumerStatuses; ++i) {
       const auto status = static_cast<ConsumerStatus>(i);
-      if (is_only_for_queues(status)) continue;
-      if (!all_statuses_ && (held >> i & 1U) == 0) continue;
+      if ((!all_statuses_ || is_only_for_queues(status)) && (held >> i & 1U) == 0) continue;
       add(consumer_metrics::kStatus, status == consumer.status ? 1 : 0, {"status", name(status)});
     }
   }
 
+  const ConsumerDetail& detail_;
   std::size_t limit_, count_ = 0;
   bool all_statuses_;
   std::uint32_t round_;
@@ -152,10 +185,12 @@ bool goes_before(const ConsumerReport& a, const ConsumerReport& b) {
   return rank(a) < rank(b);
 }
 
+using ShownPartitions = std::vector<std::pair<const ConsumerReport*, Place*>>;
+
 // Those that had series in the round before keep them: where not all fit, others would come and go with each
-// round. Returns how many are left out.
-std::size_t write_partitions(const std::vector<ConsumerReport>& reports, Writer& writer) {
-  std::vector<std::pair<const ConsumerReport*, Place*>> shown, fresh;
+// round.
+ShownPartitions order_partitions(const std::vector<ConsumerReport>& reports) {
+  ShownPartitions shown, fresh;
   for (const auto& report : reports) {
     if (!report.told) continue;
     for (auto& place : report.consumer->places) {
@@ -164,6 +199,11 @@ std::size_t write_partitions(const std::vector<ConsumerReport>& reports, Writer&
     }
   }
   shown.insert(shown.end(), fresh.begin(), fresh.end());
+  return shown;
+}
+
+/// Returns how many are left out.
+std::size_t write_partitions(const ShownPartitions& shown, Writer& writer) {
   std::size_t left_out = 0;
   for (const auto& [report, place] : shown) {
     place->exported = report->consumer->exported && writer.has_room(kMostOfPartition);
@@ -177,10 +217,10 @@ std::size_t write_partitions(const std::vector<ConsumerReport>& reports, Writer&
 
 }  // namespace
 
-std::size_t write_consumers(std::vector<ConsumerReport>& reports, const ConsumerDetail& detail,
-                            std::uint32_t round, Samples& out) {
-  if (reports.empty()) return 0;
+std::size_t write_consumers(std::vector<ConsumerReport>& reports, TopicCounts& topics,
+                            const ConsumerDetail& detail, std::uint32_t round, Samples& out) {
   Writer writer(detail, reports.size(), round, out);
+  writer.write_dead_letter_topics(topics);
   const auto most_of_topic = kMostOfTopic + kLogStatuses;
   if (reports.size() * most_of_topic > detail.series_limit) std::ranges::sort(reports, goes_before);
   std::size_t topics_left_out = 0;
@@ -194,7 +234,9 @@ std::size_t write_consumers(std::vector<ConsumerReport>& reports, const Consumer
     writer.write_topic(report);
     if (written.insert(report.group).second) writer.write_group(*report.group, report.told);
   }
-  writer.write_left_out(topics_left_out, write_partitions(reports, writer));
+  const auto partitions = order_partitions(reports);
+  writer.write_counters(topics, partitions.size());
+  if (!reports.empty()) writer.write_left_out(topics_left_out, write_partitions(partitions, writer));
   return topics_left_out;
 }
 

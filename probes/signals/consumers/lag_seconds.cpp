@@ -4,6 +4,7 @@
 #include <limits>
 
 #include <optional>
+#include "probes/signals/consumers/catch_up.hpp"
 #include "probes/signals/consumers/consumer_evidence.hpp"
 #include "probes/signals/consumers/consumer_progress.hpp"
 
@@ -80,11 +81,9 @@ void add_rates(const Consumer& consumer, LagSummary& sum) {
   sum.in = static_cast<double>(consumer.now.end - base->end) / span;
   sum.out = static_cast<double>(consumer.now.committed - base->committed) / span;
   if (!sum.messages || sum.unknown > 0) return;
-  if (*sum.messages == 0) {
-    sum.catch_up = 0;
-  } else if (*sum.out > *sum.in) {
-    sum.catch_up = *sum.messages / (*sum.out - *sum.in);
-  }
+  sum.catch_up = *sum.messages == 0
+                     ? 0
+                     : time_to_catch_up(*sum.messages, {.in = *sum.in, .out = *sum.out, .seconds = span});
 }
 
 }  // namespace
@@ -116,7 +115,8 @@ std::uint64_t beyond_end(const Consumer& consumer, const Place& place, std::uint
   return told_now(log, round) && place.committed > log->end ? place.committed - log->end : 0;
 }
 
-LagSummary summarize(const Group& group, const Consumer& consumer, std::uint32_t round) {
+LagSummary summarize(const Group& group, const Consumer& consumer, std::uint32_t round,
+                     std::vector<PartitionLag>& lagging) {
   LagSummary sum;
   if (consumer.unsubscribed) return sum;
   if (consumer.is_forgotten()) {
@@ -143,12 +143,18 @@ LagSummary summarize(const Group& group, const Consumer& consumer, std::uint32_t
       stable = true;
       blocked += log->end - std::min(log->end, std::max(log->stable_end, place.position(*log)));
     }
-    if (const auto lag = lag_seconds(group, consumer, place, round)) worst.add(place, *lag);
+    PartitionLag partition{.partition = place.partition, .status = place.status};
+    if (const auto lag = lag_seconds(group, consumer, place, round)) {
+      worst.add(place, *lag);
+      partition.seconds = static_cast<float>(lag->value);
+    }
     note_claim(place, sum);
     if (log && !perhaps_nothing_waits(group, consumer, place)) {
       const auto left = time_until_lost(*consumer.log, *log, place, group.looked());
       if (left && (!sum.retention || *left < *sum.retention)) sum.retention = left;
+      if (left) partition.retention_seconds = static_cast<float>(*left);
     }
+    if (place.lag > 0 || place.status != ConsumerStatus::ok) lagging.push_back(partition);
   }
   // Beside partitions that nobody knows, a zero would be false.
   if (known + sum.unknown > 0 && (sum.unknown == 0 || messages > 0))

@@ -1,6 +1,8 @@
 #pragma once
 #include <optional>
+#include <vector>
 
+#include "daemon/core/model/consumer_partitions.hpp"
 #include "probes/signals/consumers/consumer_progress.hpp"
 
 namespace qw::signals {
@@ -30,6 +32,8 @@ struct LagSummary {
   std::optional<double> skew;  ///< the largest lag to the mean
   std::optional<double> in, out, catch_up, retention;
 };
-LagSummary summarize(const Group& group, const Consumer& consumer, std::uint32_t round);
+/// Also appends the partitions that have a backlog or are unhealthy to `lagging`.
+LagSummary summarize(const Group& group, const Consumer& consumer, std::uint32_t round,
+                     std::vector<PartitionLag>& lagging);
 
 }  // namespace qw::signals

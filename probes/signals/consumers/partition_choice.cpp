@@ -26,6 +26,10 @@ bool in_trouble(ConsumerStatus status) {
 }  // namespace
 
 void choose_partitions(const Group& group, Consumer& consumer, const ConsumerDetail& detail) {
+  if (consumer.status == ConsumerStatus::parked) {
+    for (auto& place : consumer.places) place.shown = false;
+    return;
+  }
   const auto now = group.asked.received;
   std::array<std::size_t, kConsumerStatuses> counts{};
   for (const auto& place : consumer.places) ++counts[static_cast<std::size_t>(place.status)];
@@ -36,7 +40,7 @@ void choose_partitions(const Group& group, Consumer& consumer, const ConsumerDet
     if (in_trouble(place.status) && alone) {
       place.shown = true;
       place.shown_since = now;
-    } else if (place.lag > 0 && place.dated && now - place.latest >= detail.window / 6) {
+    } else if (place.lag > 0 && place.dated && now - place.latest >= least_notable_lag(detail)) {
       behind.push_back(&place);
     }
     if (place.shown && now - place.shown_since >= detail.window) place.shown = false;

@@ -336,6 +336,7 @@ class Kafka final : public Probe {
     if (facts.round_trips.empty() && !has_responsive_broker()) {
       facts.readings.clear();
       facts.topics.clear();
+      facts.topic_sizes.clear();
       facts.traits.listing_deferred = false;
       pace_.make_due();
       listing_.forget();
@@ -407,6 +408,7 @@ class Kafka final : public Probe {
       groups.move_to(facts);
       share_groups.move_to(facts);
       cluster_.add_logs(facts);
+      if (!defers_groups_) cluster_.add_sizes(facts);
     });
     if (!defers_groups_ && !lists_in_background_)
       pace_.note_listing(listing_started, facts.groups.size() < kManyKafkaGroups ? Nanoseconds{} : took);
@@ -424,7 +426,8 @@ class Kafka final : public Probe {
                           SteadyTime deadline) {
     co_await groups.ask(adviser(), groups_until);
     for (const auto& topic : kept_->events) topic.request_ends(cluster_);
-    co_await ends.ask(adviser(), deadline);
+    auto counted = defers_groups_ ? std::vector<KafkaTopic*>() : cluster_.due_counts();
+    co_await ends.ask(std::move(counted), adviser(), deadline);
     co_return true;
   }
 

@@ -24,7 +24,6 @@ constexpr std::size_t kConfigsOnRequest = 2500;
 constexpr std::uint64_t kConfigRounds = 60;
 constexpr std::uint64_t kConfigRetryRounds = 5;
 constexpr std::size_t kMaxMissingBrokers = 1000;
-constexpr std::size_t kMostName = 255;
 constexpr std::int32_t kMostPartitions = 1'000'000;  // of one topic; real ones have thousands
 
 std::uint16_t port_of(std::int32_t port) {
@@ -164,6 +163,7 @@ void KafkaCluster::want(KafkaTopic& topic) {
     if (partition.end) partition.last_end = partition.end;
     partition.end.reset();
     partition.stable_end.reset();
+    partition.counted_end.reset();
     partition.moved = false;
   }
 }
@@ -247,7 +247,7 @@ void KafkaCluster::add_logs(Facts& into) const {
   into.topics.reserve(wanted_.size());
   for (const auto* topic : wanted_) {
     TopicLog log;
-    log.topic = sanitize(topic->name, kMostName);
+    log.topic = sanitize(topic->name, kMaxKafkaTopicName);
     log.identity = kafka::print(topic->id);
     log.retention = topic->retention;
     log.retention_bytes = topic->retention_bytes;

@@ -17,6 +17,8 @@
 
 namespace qw::probes {
 
+inline constexpr std::size_t kMaxKafkaTopicName = 255;
+
 /// One partition: who leads it, and what its leader last said.
 struct KafkaPartition {
   std::int32_t leader = -1;
@@ -39,6 +41,8 @@ struct KafkaPartition {
   // Kept.
   std::optional<std::uint64_t> last_end;
   std::optional<std::uint64_t> start;
+  /// The end offset while no group reads the topic. It may be older than a commit, so it never yields a lag.
+  std::optional<std::uint64_t> counted_end;
 
   bool lacks_replicas() const { return in_sync < replicas; }
   /// Replicas that a reassignment is still adding do not count.
@@ -53,6 +57,7 @@ struct KafkaTopic {
   std::uint64_t seen = 0;           ///< the round in which it was last told of
   std::uint64_t wanted = 0;         ///< the round in which a group had last to do with it
   std::uint64_t configs_round = 0;  ///< when its configuration was last asked; 0: never
+  std::uint32_t counts = 0;         ///< how often due_counts() has returned it
   bool awaits_configs = false;      ///< that request has had no response
   std::optional<Nanoseconds> retention;
   std::optional<std::uint64_t> retention_bytes;
@@ -134,6 +139,8 @@ class KafkaCluster {
   void want(KafkaTopic& topic);
   /// Those that groups have to do with in this round.
   const std::vector<KafkaTopic*>& wanted() const { return wanted_; }
+  /// The other selected topics whose end offsets are to be read in this listing. Their counts become unknown.
+  std::vector<KafkaTopic*> due_counts();
 
   /// The canary's topic if it cannot tolerate the loss of one replica; otherwise null. Such a topic can fail
   /// while the application's topics work.
@@ -143,6 +150,8 @@ class KafkaCluster {
 
   /// The logs of the wanted topics.
   void add_logs(Facts& into) const;
+  /// Adds the sizes of all selected topics. Only in a round with a listing.
+  void add_sizes(Facts& into) const;
   /// Numbers of partitions; `name_of` an id is the broker's name. Only after update() in this round.
   void add_readings(Facts& into, const std::function<std::string(std::int32_t)>& name_of) const;
   /// Adds the requirements of all partitions, and risky settings. Only after update() in this round.

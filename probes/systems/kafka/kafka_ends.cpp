@@ -21,7 +21,7 @@ constexpr std::size_t kPartitionsAtOnce = 2000;
 constexpr std::uint64_t kStartRounds = 10;
 constexpr std::string_view kWhat = "fetching log end offsets";
 
-enum What : int { kEnd, kStableEnd, kStart, kConfigs };
+enum What : int { kEnd, kStableEnd, kStart, kCountedEnd, kConfigs };
 
 bool has_moved(kafka::ErrorCode code) {
   return code == kafka::ErrorCode::not_leader_or_follower || code == kafka::ErrorCode::fenced_leader_epoch ||
@@ -95,8 +95,17 @@ KafkaEnds::ByLeader KafkaEnds::by_leader(bool only_moved, std::size_t first_topi
   return shares;
 }
 
-Task<std::size_t> KafkaEnds::ask(KafkaBroker* configs, SteadyTime deadline) {
-  const ByLeader shares = by_leader(false);
+Task<std::size_t> KafkaEnds::ask(std::vector<KafkaTopic*> counted, KafkaBroker* configs,
+                                 SteadyTime deadline) {
+  ByLeader shares = by_leader(false);
+  for (auto* topic : counted) {
+    for (std::size_t i = 0; i < topic->partitions.size(); ++i) {
+      const auto leader = topic->partitions[i].leader;
+      if (leader >= 0)
+        shares[leader].push_back(
+            {.topic = topic, .partition = static_cast<std::int32_t>(i), .is_only_counted = true});
+    }
+  }
   asked_topics_ = cluster_.wanted().size();
   co_return co_await ask(shares, configs, deadline);
 }
@@ -146,7 +155,7 @@ Task<bool> KafkaEnds::ask_share(KafkaBroker& broker, const std::vector<Placed>& 
     if (what == kStableEnd) request.isolation = kafka::Isolation::read_committed;
     const KafkaTopic* topic = nullptr;
     for (const auto& placed : some) {
-      if (what == kStart && !wants_start(placed)) continue;
+      if (what == kStart ? !wants_start(placed) : placed.is_only_counted != (what == kCountedEnd)) continue;
       if (placed.topic != topic) request.begin(placed.topic->name);
       topic = placed.topic;
       request.add(placed.partition,
@@ -160,7 +169,7 @@ Task<bool> KafkaEnds::ask_share(KafkaBroker& broker, const std::vector<Placed>& 
   for (std::size_t i = 0; i < partitions.size(); i += kPartitionsAtOnce) {
     if (i > 0) co_await asio::post(executor, asio::use_awaitable);
     const auto some = std::span(partitions).subspan(i, std::min(kPartitionsAtOnce, partitions.size() - i));
-    for (const What what : {kStableEnd, kEnd, kStart}) add(some, what);
+    for (const What what : {kStableEnd, kEnd, kStart, kCountedEnd}) add(some, what);
   }
   if (configs && broker.connection.version(kafka::Api::describe_configs)) {
     const kafka::DescribeConfigsRequest request{cluster_.due_configs()};
@@ -179,6 +188,7 @@ Task<bool> KafkaEnds::ask_share(KafkaBroker& broker, const std::vector<Placed>& 
 bool KafkaEnds::wants_start(const Placed& placed) const {
   const auto number = static_cast<std::size_t>(placed.partition);
   const auto& partition = placed.topic->partitions[number];
+  if (placed.is_only_counted) return !partition.start || placed.topic->counts % kStartRounds == 0;
   if (!partition.start || (cluster_.listing() + number) % kStartRounds == 0) return true;
   if (partition.committed_round != cluster_.round()) return false;
   return partition.last_end && partition.least_committed < *partition.last_end;
@@ -199,6 +209,8 @@ Result<void> KafkaEnds::take(int what, const KafkaReply& reply) {
       if (!offset) continue;
       if (what == kStart) {
         partition.start = offset;
+      } else if (what == kCountedEnd) {
+        partition.counted_end = offset;
       } else if (what == kStableEnd) {
         partition.stable_end = offset;
       } else {

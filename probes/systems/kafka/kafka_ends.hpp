@@ -18,7 +18,8 @@ class KafkaEnds {
   /// Ends, stable ends and (now and then) starts of the wanted topics, into the cluster's partitions.
   /// `configs` is asked for the topics' configuration too; null: nobody. Returns how many partitions are led
   /// by another one than it was thought.
-  Task<std::size_t> ask(KafkaBroker* configs, SteadyTime deadline);
+  /// Of the `counted` topics, only the end and start offsets are read.
+  Task<std::size_t> ask(std::vector<KafkaTopic*> counted, KafkaBroker* configs, SteadyTime deadline);
   /// The same for the topics that have become wanted since ask().
   Task<std::size_t> ask_added(SteadyTime deadline);
   /// Asks again for the partitions that were led by another one.
@@ -30,6 +31,7 @@ class KafkaEnds {
   struct Placed {
     KafkaTopic* topic;
     std::int32_t partition;
+    bool is_only_counted = false;  ///< these follow all others
   };
   using ByLeader = std::map<std::int32_t, std::vector<Placed>>;
 

@@ -82,7 +82,8 @@ Task<bool> KafkaListing::State::list_groups(KafkaBroker& broker, KafkaGroups& gr
 
 Task<bool> KafkaListing::State::read_offsets(KafkaGroups& groups, KafkaEnds& ends) {
   co_await groups.ask(any_broker(), step_deadline());
-  co_await ends.ask(any_broker(), step_deadline());
+  auto counted = cluster.due_counts();
+  co_await ends.ask(std::move(counted), any_broker(), step_deadline());
   co_return true;
 }
 
@@ -121,6 +122,7 @@ Task<void> KafkaListing::list(std::shared_ptr<State> state, std::vector<net::Hos
     groups.move_to(self.facts);
     share_groups.move_to(self.facts);
     self.cluster.add_logs(self.facts);
+    self.cluster.add_sizes(self.facts);
   });
   co_await std::move(converting);
   self.brokers.add_warnings(self.facts);
@@ -157,6 +159,7 @@ Task<void> KafkaListing::report(ListingPace& pace, Facts& into, SteadyTime deadl
   listing_.keep(listed);
   into.groups = std::move(listed.groups);
   into.topics = std::move(listed.topics);
+  into.topic_sizes = std::move(listed.topic_sizes);
   into.warnings.insert(into.warnings.end(), listed.warnings.begin(), listed.warnings.end());
 }
 

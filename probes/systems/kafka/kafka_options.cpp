@@ -59,7 +59,8 @@ void declare(Fields& fields, KafkaOptions& options) {
   fields.optional("quorum_fetch_timeout", &options.quorum_fetch_timeout,
                   "The controllers' controller.quorum.fetch.timeout.ms.");
   options.groups = read_name_filter(fields, "groups", "Consumer groups to monitor.");
-  options.topics = read_name_filter(fields, "topics", "Topics for which consumer lag is monitored.");
+  options.topics = read_name_filter(
+      fields, "topics", "Topics whose messages are counted, and for which consumer lag is monitored.");
   config::watched_tls_fields(fields, options.tls);
   kafka_sasl_fields(fields, options.sasl, options.tls);
   canary_fields(fields, options);
@@ -74,9 +75,9 @@ void declare(Fields& fields, KafkaOptions& options) {
   fields.optional("worst_partitions", &options.worst_partitions,
                   "Number of most lagging partitions to export per group and topic, in addition to unhealthy "
                   "partitions.");
-  fields.optional(
-      "series_limit", &options.series_limit,
-      "Maximum number of series for groups and partitions combined. Excess series are dropped and counted.");
+  fields.optional("series_limit", &options.series_limit,
+                  "Maximum number of series for groups, topics and partitions combined. Excess series are "
+                  "dropped and counted.");
   fields.optional("compatibility", config::Choice{&options.compatibility, {"none", "kafka_lag_exporter"}},
                   "Also export series under another exporter's metric names, for existing dashboards.");
 }

@@ -1,7 +1,9 @@
 // What happens to groups besides reading: they commit rarely, leave a topic, never get past their first
 // message, are forgotten, or find their topic made again.
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "daemon/core/model/affected_partitions.hpp"
 #include "steady_consumer.hpp"
 
 namespace qw::signals {
@@ -363,13 +365,15 @@ TEST_F(Steady, StalledPartitionsAreNotDescribedAsTheWholeGroup) {
   story.write("t", 7, 4);
   intervals(6);
   EXPECT_EQ(describe(consumers_of(story.samples()).at(0)),
-            "2 of 50 partitions (7, 42) have not advanced, and 7 messages are pending");
-  EXPECT_EQ(describe_without_counts(consumers_of(story.samples()).at(0)),
-            "2 of 50 partitions (7, 42) have not advanced, and messages are pending");
+            "2 of 50 partitions have not advanced, and 7 messages are pending");
+  EXPECT_THAT(affected_partitions(story.round(), consumers_of(story.samples()).at(0)).ids,
+              testing::ElementsAre(7, 42));
   std::erase(group.assigned["t"], 42);
   intervals(2);
   EXPECT_EQ(describe(consumers_of(story.samples()).at(0)),
-            "1 of 50 partitions (42) has no consumer, and 7 messages are pending");
+            "1 of 50 partitions has no consumer, and 7 messages are pending");
+  EXPECT_THAT(affected_partitions(story.round(), consumers_of(story.samples()).at(0)).ids,
+              testing::ElementsAre(42));
 }
 
 }  // namespace

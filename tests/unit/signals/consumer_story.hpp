@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "daemon/core/model/consumers.hpp"
+#include "daemon/core/model/round.hpp"
 #include "probes/signals/consumers/consumer_lag.hpp"
 #include "story.hpp"
 
@@ -80,6 +81,7 @@ struct StoryGroup {
   std::map<std::string, std::map<std::int32_t, std::uint64_t>> commits;
   std::map<std::string, std::vector<std::int32_t>> assigned;
   std::map<std::string, bool> subscribed;
+  std::map<std::string, std::vector<PartitionOwner>> owners;
   bool answers = true, exists = true, reads_on = false;
 
   StoryGroup& commit(const std::string& topic, std::int32_t partition, std::uint64_t offset) {
@@ -96,6 +98,7 @@ struct StoryGroup {
     state = ConsumerState::empty;
     members = 0;
     assigned.clear();
+    owners.clear();
     generation = 0;
     return *this;
   }
@@ -108,6 +111,7 @@ class ConsumerStory {
   double stamp_error = 0;  ///< by which producers' clocks are ahead
   ConsumerDetail detail;
   bool answers_questions = true;
+  bool defers_listing = false;
   bool may_read = true;  ///< the logs
   std::map<std::string, StoryTopic> topics;
   std::map<std::string, StoryGroup> groups;
@@ -215,6 +219,8 @@ class ConsumerStory {
   std::size_t reads() const { return reads_; }
   /// The last samples, for tables.
   const std::vector<Sample>& samples() const { return taken_; }
+  /// Has only the partitions of the last round.
+  const Round& round() const { return round_; }
 
  private:
   static std::int64_t stamp(double t) {
@@ -228,6 +234,8 @@ class ConsumerStory {
   Facts facts() const {
     Facts facts;
     facts.traits.consumers = detail;
+    facts.traits.listing_deferred = defers_listing;
+    if (defers_listing) return facts;
     bool silent = false;
     for (const auto& [name, group] : groups) {
       if (!group.exists) continue;
@@ -239,11 +247,21 @@ class ConsumerStory {
     }
     for (const auto& [name, topic] : topics) facts.topics.push_back(tell(name, topic));
     for (const auto& topic : facts.topics) {
+      facts.topic_sizes.push_back(size_of(topic));
       for (const auto& partition : topic.partitions) silent |= !partition.end && !partition.leaderless;
     }
     if (silent)
       facts.unanswered.push_back({"b1", asked(now, now), qw::Error(ErrorKind::timeout, "deadline exceeded")});
     return facts;
+  }
+  static TopicSize size_of(const TopicLog& topic) {
+    std::uint64_t ends = 0, starts = 0;
+    for (const auto& partition : topic.partitions) {
+      if (!partition.end) return {.topic = topic.topic, .produced = {}, .retained = {}};
+      ends += *partition.end;
+      starts += partition.start.value_or(0);
+    }
+    return {.topic = topic.topic, .produced = ends, .retained = ends - starts};
   }
   ConsumerGroup tell(const StoryGroup& group) const {
     ConsumerGroup told{.name = group.name,
@@ -262,6 +280,7 @@ class ConsumerStory {
       if (const auto it = group.assigned.find(topic); it != group.assigned.end()) of.assigned = it->second;
       if (const auto it = group.subscribed.find(topic); it != group.subscribed.end())
         of.subscribed = it->second;
+      if (const auto it = group.owners.find(topic); it != group.owners.end()) of.owners = it->second;
       told.topics.push_back(std::move(of));
     }
     return told;
@@ -333,6 +352,7 @@ class ConsumerStory {
     values_.clear();
     signal_.report(at(now + 4 * latency), samples_);
     taken_ = samples_.take();
+    round_.partitions = signal_.take_partitions();
   }
   void list() const {
     for (const auto& sample : taken_) {
@@ -354,6 +374,7 @@ class ConsumerStory {
   ConsumerLag signal_;
   Samples samples_{"kafka", "events"};
   std::vector<Sample> taken_;
+  Round round_;
   mutable std::map<std::string, double> values_;
   mutable bool repeated_ = false;
   int looks_ = 0;

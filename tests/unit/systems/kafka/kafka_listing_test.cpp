@@ -23,6 +23,7 @@ TEST_F(LargeKafka, ASlowListingSpansRoundsAndBlamesNoBroker) {
   ASSERT_EQ(facts.groups.size(), kGroups);
   EXPECT_EQ(committed_in(facts, "7"), 40U);
   EXPECT_EQ(log_in(facts, "orders", 0)->end, 100U);
+  EXPECT_EQ(facts.topic_sizes.at(0).produced, 100U);
   EXPECT_EQ(broker(1).count(wire::kafka::Api::list_groups), 2U);
   EXPECT_TRUE(ask().traits.listing_deferred);
 }
