@@ -50,6 +50,8 @@ bool can_hide(const Problem& reported, const Problem& other, const Policy& polic
 }
 
 bool runs_clock(const Problem& problem) {
+  // The finder has counted the time of these, which says nothing about the wait of a page about lag.
+  if (problem.code->group == Group::consumer && problem.wait == 0) return false;
   return problem.code->adds_up() && is_observed(problem) && !problem.is_excused() &&
          (problem.impact != Impact::blind || problem.code->group == Group::cause);
 }

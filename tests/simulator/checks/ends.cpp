@@ -152,6 +152,12 @@ class LateEndCheck {
   bool may_last(int at) const {
     if (audit_->has_reason(*notice_, duties_, daemon_, at)) return true;
     if (!cluster_ || !audit_->is_configured(*notice_, at)) return false;
+    // A consumer's page keeps its first name while any of its pages applies.
+    const auto is_late = [&, consumer = consumer_of(*notice_)](const Duty& duty) {
+      return duty.promise.is_page && is_of_consumer(duty.concern.harm) && duty.concern.cluster == cluster_ &&
+             duty.concern.part == consumer && audit_->is_harmed(duty.concern, at);
+    };
+    if (std::ranges::any_of(audit_->duties(), is_late)) return true;
     const auto has = [&](Harm harm) { return audit_->is_harmed({*cluster_, harm}, at); };
     const bool is_wider = has(Harm::outage) || has(Harm::split_brain) || has(Harm::database_full);
     const bool is_of_shards = is_one_of(*notice_, {"PartitionsLeaderless", "PartitionsUnderMinIsr"});
