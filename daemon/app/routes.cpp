@@ -241,7 +241,8 @@ constexpr Route kRoutes[] = {
      "if true.",
      [](Responders& by, ServerRequest) { return by.alerts.active_alerts(); }},
     {"/api/v1/explain", kGet,
-     "Explains in plain text why an alert is or is not firing. Parameters: `alert`, and optionally `target`.",
+     "Explains in plain text why an alert is or is not firing, and when a consumer warns or pages. "
+     "Parameters: `alert`, `target` and `consumer`, of which the first or the last is required.",
      [](Responders& by, ServerRequest request) { return by.alerts.explain(std::move(request.query)); }},
     {"/api/v1/query", kGetOrPost,
      "PromQL instant query. This endpoint and the next six are compatible with Prometheus, so Grafana can "
@@ -387,7 +388,7 @@ Unknown numbers are `null` or absent. Epochs, positions and offsets are strings,
 | `round`, `at`, `duration_seconds`, `age_seconds` | Number, start time, duration and age of the latest probe round. |
 | `success`, `reason` | Whether any member responded and, if not, why. |
 | `facts` | Data reported by the members: `claims`, `memberships`, `positions`, `groups`, `topics`, `offsets`, `round_trips`, `trains`, `clocks`, `readings`, `warnings`, and `unanswered` with a `reason` each; if not empty, `backlogs`, `grants` and `lock_claims`. The other kinds (see `daemon/history/recording/README.md` in the source), such as `service`, `writers` and `views`, also appear if not empty. Those and `round_trips` end after 500 entries, and `NAME_left_out` counts the rest. `listing_deferred` is true between two [listings](concepts.md#large-lists): `groups` and `backlogs` are then incomplete, but `consumers` and `samples` are not. |
-| `consumers`, `peers` | Status of each consumer group and of the network path to each node, worst first. `cause` is a readable explanation. For stalled Kafka partitions, `stalled_owners` lists each consumer's `client_id`, `host` and `partitions`. |
+| `consumers`, `peers` | Status of each consumer group and of the network path to each node, worst first. `cause` is a readable explanation. `exceeded_threshold_seconds` is the highest lag threshold that the consumer is past. For Kafka, `affected_partitions` counts those of its `partitions` that have its status, or else exceed that threshold, and `owners` lists their instances, each with `client_id`, `host` and `partitions`. For a stalled group, `stalled_owners` is the same list. |
 | `samples` | The target's series in `/metrics`: `name`, `labels`, `value` |
 
 **`/api/v1/causes`**: `data.causes`, each with `cause`, `host`, `peer` (for a path), `member` (for a process), `since`, `summary`, `evidence` (a list of
@@ -398,6 +399,7 @@ fault and their `dependents`.
 `first_step`, `path`) and `targets` (`name`, `system`, `state`, `impact`, `summary`, `leaders`, `members`, `members_up`, `unlisted_voters`).
 A target's `blind_spots` (`kind`, `title`, `advice`) are [what the daemon knows that it cannot observe](status-page.md#blind-spots).
 With `target`, each also has `unmeasured`: the signals that it lacks (`signal`, `title`, `advice`). A state is `healthy`, `unknown`, `warning` or `critical`.
+With `target`, `consumers` has the 20 worst consumers as `status` prints them (`group`, `topic`, `backlog`, `lag`, `status`, `reason`), and `omitted_consumers` counts the rest.
 `notified` means that an alert fired, and `paged` that it was critical. While it fires, the incident's `delivery` says in words whether Alertmanager accepted it.
 If no alert has fired and the one for the incident's problem is disabled, `disabled_alert` is its name. Otherwise it is `null`.
 `leader_names` has the `leaders` with the names of their hosts, for display.

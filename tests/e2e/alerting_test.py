@@ -171,6 +171,23 @@ class Alerting(unittest.TestCase):
         self.configure("{system: host, name: plain}")
         self.assertIn("HTTP 404", self.command(1, "test-alert", "plain").stderr)
 
+    def test_a_test_alert_takes_the_route_of_its_consumer(self):
+        entries = "[{match: 'pay-.*', labels: {team: payments}}, {topic: refunds, labels: {team: payments}}]"
+        self.configure(
+            f"{{system: kafka, name: events, bootstrap: ['127.0.0.1:1'], labels: {{team: core}}, consumers: {entries}}}"
+        )
+        for words, receiver in (
+            (["pay-fraud"], "payments-tickets"),
+            (["mail"], "tickets"),
+            (["mail", "--label=topic=refunds"], "payments-tickets"),
+            (["pay-fraud", "--label=team=core"], "tickets"),
+        ):
+            with self.subTest(words=words):
+                printed = self.command(0, "test-alert", "events", *words).stdout
+                self.assertIn(f"accepted, routed to {receiver}\n", printed)
+                self.assertIn(f'consumer_group="{words[0]}"', printed)
+                self.assertEqual("no entry of `consumers` matches" in printed, words == ["mail"])
+
     def test_a_failed_reload_is_quoted_and_a_daemon_resolves_only_its_own_alert(self):
         settings = (
             f"targets: []\nalertmanagers: ['{self.alertmanager}']\n"

@@ -39,11 +39,12 @@ std::string describe_stage(const Problem& problem) {
   return fmt::format("hidden: {}", describe_hiding(problem.hidden_by));
 }
 
-std::string explain_problem(const Problem& problem) {
+std::string explain_problem(const Problem& problem, bool names_alert) {
   constexpr std::size_t kMaxLine = 2000;
   const auto subject = problem.target.name.empty() ? "" : causes::describe(problem.target) + ": ";
   auto out =
-      fmt::format("  {}\n    {}\n", sanitize(subject + problem.text, kMaxLine), describe_stage(problem));
+      fmt::format("  {}\n    {}{}\n", sanitize(subject + problem.text, kMaxLine),
+                  names_alert ? fmt::format("{}: ", problem.code->alert) : "", describe_stage(problem));
   if (!problem.members.empty()) out += fmt::format("    {}\n", sanitize(problem.members, kMaxLine));
   if (problem.state != State::failing)
     out += fmt::format("    not observed for {}\n", spoken_duration(problem.absent));
@@ -62,6 +63,12 @@ std::string describe_unconfirmed(WallTime since) {
 bool is_requested(const TargetId& target, std::string_view requested) {
   return requested.empty() || target.name.empty() || requested == target.name ||
          requested == target.system + "/" + target.name;
+}
+
+bool includes_consumer(const Labels& labels, std::string_view requested) {
+  if (requested.empty()) return true;
+  const auto name = consumer_name(labels.get("consumer_group"), labels.get("topic"));
+  return name.empty() || name == requested;
 }
 
 std::string describe_wait_origin(const Problem& problem, const Tuning* tuning) {
@@ -95,13 +102,18 @@ std::string_view describe_hiding(HiddenBy reason) {
 }
 
 std::vector<const Problem*> problems_of_alert(std::span<const std::shared_ptr<const Episodes>> state,
-                                              std::string_view alert, std::string_view target) {
+                                              std::string_view alert, std::string_view target,
+                                              std::string_view consumer) {
   std::vector<const Problem*> out;
   for (const auto& episodes : state) {
     for (const auto& [key, episode] : *episodes) {
       for (const auto& problem : episode.problems) {
         if (problem.stage != Stage::reported && problem.state == State::healthy) continue;
-        if (problem.code->alert == alert && is_requested(problem.target, target)) out.push_back(&problem);
+        const bool is_of_alert =
+            alert.empty() ? !problem.labels.get("topic").empty() : problem.code->alert == alert;
+        if (is_of_alert && is_requested(problem.target, target) &&
+            includes_consumer(problem.labels, consumer))
+          out.push_back(&problem);
       }
     }
   }
@@ -109,12 +121,12 @@ std::vector<const Problem*> problems_of_alert(std::span<const std::shared_ptr<co
 }
 
 std::string explain_problems(std::span<const std::shared_ptr<const Episodes>> state, std::string_view alert,
-                             std::string_view target) {
+                             std::string_view target, std::string_view consumer) {
   constexpr std::size_t kMaxExplained = 10;
   std::string out;
   std::size_t count = 0;
-  for (const auto* problem : problems_of_alert(state, alert, target)) {
-    if (++count <= kMaxExplained) out += explain_problem(*problem);
+  for (const auto* problem : problems_of_alert(state, alert, target, consumer)) {
+    if (++count <= kMaxExplained) out += explain_problem(*problem, alert.empty());
   }
   if (count > kMaxExplained) out += fmt::format("  ... and {} more\n", count - kMaxExplained);
   return out.empty() ? out : "\nthe problems that the daemon has found:\n" + out;

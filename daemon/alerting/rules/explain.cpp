@@ -84,7 +84,8 @@ class Explanation {
     std::string out = fmt::format("{} ({}:{}, group {})\n", on_one_line(rule.name), on_one_line(group.file),
                                   rule.place.line, on_one_line(group.name));
     const auto& health = known.health;
-    out += fmt::format("state{}: {}\n", context_.target.empty() ? "" : " over all targets",
+    out += fmt::format("state{}: {}\n",
+                       context_.target.empty() && context_.consumer.empty() ? "" : " over all targets",
                        health.at ? name(states.state()) : "not evaluated yet");
     if (!health.error.empty()) out += "the last evaluation failed: " + health.error + "\n";
     if (rule.hold > 0) out += "for: " + promql::print_duration(rule.hold) + "\n";
@@ -164,7 +165,7 @@ std::string explain_alert(const EngineSnapshot& of_alert, const promql::Source& 
     for (const auto& rule : group.rules) out += "\n" + explanation.of(group, rule);
   }
   const auto& alert = of_alert.front().rules.front().rule->name;
-  return out + health::explain_problems(context.problems, alert, context.target);
+  return out + health::explain_problems(context.problems, alert, context.target, context.consumer);
 }
 
 }  // namespace qw::rules

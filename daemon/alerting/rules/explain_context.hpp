@@ -20,12 +20,14 @@ struct ExplainContext {
   promql::Millis now = 0;
   Nanoseconds offset{};               ///< makes wall time of the rules' time line
   std::string target = {};            ///< "name" or "system/name"; empty: all
+  std::string consumer = {};          ///< a group or queue; empty: all
   std::vector<RoundPtr> rounds = {};  ///< the last of each target, which has its thresholds
   std::vector<std::shared_ptr<const health::Episodes>> problems = {};  ///< of Verdict::state()
 
-  /// Whether a series or an alert belongs to the requested target, or to no target.
+  /// Whether a series or an alert belongs to the requested target and consumer, or to none.
   bool includes(const Labels& labels) const {
-    return target.empty() || health::is_requested(target_named_by(labels), target);
+    return (target.empty() || health::is_requested(target_named_by(labels), target)) &&
+           health::includes_consumer(labels, consumer);
   }
 };
 

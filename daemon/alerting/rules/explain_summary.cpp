@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "daemon/alerting/health/consumer_limits.hpp"
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/promql/printer.hpp"
 #include "daemon/alerting/rules/comparison_text.hpp"
@@ -137,7 +138,8 @@ class AlertSummary {
       return std::tuple(problem.stage, problem.state == health::State::failing,
                         problem.lasted - problem.wait);
     };
-    for (const auto* problem : health::problems_of_alert(context_->problems, rule().name, context_->target)) {
+    for (const auto* problem :
+         health::problems_of_alert(context_->problems, rule().name, context_->target, context_->consumer)) {
       if (alert_ != nullptr && !is_same_subject(subject_of(*problem), alert_->labels)) continue;
       if (problem_ == nullptr || rank(*problem) > rank(*problem_)) problem_ = problem;
     }
@@ -159,6 +161,7 @@ class AlertSummary {
   }
 
   std::string for_target() const {
+    if (!context_->consumer.empty()) return " for " + on_one_line(context_->consumer);
     return context_->target.empty() ? "" : " for " + on_one_line(context_->target);
   }
 
@@ -215,6 +218,17 @@ class AlertSummary {
     }
     clauses_.push_back("the daemon observes no problem of this kind" + for_target());
     if (!all.found.empty()) return;
+    // The finder times a consumer's pause before it reports a problem, so these codes have no wait.
+    if (code.id == ProblemCode::consumer_stopped || code.id == ProblemCode::consumer_hung) {
+      const bool is_stop = code.id == ProblemCode::consumer_stopped;
+      outlook_ = fmt::format(
+          "the alert is waiting for a consumer that is expected to run to have a backlog and no {} for at "
+          "least {}",
+          is_stop ? "members" : "progress",
+          spoken_duration(
+              std::max(wait, is_stop ? health::kLongestDesertion : seconds(kLongestConsumerPause))));
+      return;
+    }
     outlook_ = fmt::format(
         "the alert is waiting for one {} ({}){}",
         wait == 0 ? "of any duration" : "that lasts " + spoken_duration(wait),

@@ -30,7 +30,7 @@ std::string words_of(const CommandHelp& command) {
   if (command.argument == " [SYSTEM]") {
     for (const auto* kind : probes::probe_kinds()) words.emplace_back(kind->system);
   }
-  if (command.argument.starts_with(" ALERT")) {
+  if (command.argument.starts_with(" [ALERT]")) {
     // People paste the full name, and type the short one.
     const auto alerts = alert_names(load_rules(default_config()).groups);
     for (const auto& alert : *alerts)

@@ -48,11 +48,12 @@ constexpr std::array<CommandWord, 20> kCommands{{
     {"rules", Command::rules, "",
      "print the effective rules, with overrides applied, as a rule file for Prometheus",
      "--config.file=quorumwatch.yml >quorumwatch.rules.yml"},
-    {"test-alert", Command::test_alert, " TARGET",
-     "send a test alert with the target's labels to every Alertmanager",
+    {"test-alert", Command::test_alert, " TARGET [CONSUMER]",
+     "send a test alert with the labels of a target or consumer to every Alertmanager",
      "sessions --config.file=quorumwatch.yml --severity=critical"},
-    {"explain", Command::explain, " ALERT [TARGET]",
-     "show why an alert is or is not firing in the daemon at $QUORUMWATCH_URL (default: this host)",
+    {"explain", Command::explain, " [ALERT] [TARGET] [CONSUMER]",
+     "show why an alert is or is not firing, or when a consumer would notify, in the daemon at "
+     "$QUORUMWATCH_URL (default: this host)",
      "ReplicationLag orders"},
     {"report", Command::report, " [TARGET]", "print an incident report in Markdown from the daemon's journal",
      "--since=2h"},
@@ -549,6 +550,11 @@ class Parser {
       flags_.alert = word;
       return {};
     }
+    const bool takes_consumer = *command_ == Command::explain || *command_ == Command::test_alert;
+    if (takes_consumer && argument_given_ && flags_.consumer.empty()) {
+      flags_.consumer = word;
+      return {};
+    }
     const bool takes_config = *command_ == Command::check || *command_ == Command::run;
     auto* into = takes_config ? &flags_.config_file : takes_a_name() ? &flags_.target : nullptr;
     if (!into || argument_given_) return bad(fmt::format("unexpected argument '{}'", word));
@@ -581,7 +587,7 @@ class Parser {
     if (needs_files && flags_.files.empty())
       return fail(ErrorKind::config, fmt::format("{} needs a file", word_of(*command_)));
     if (*command_ == Command::explain && flags_.alert.empty())
-      return fail(ErrorKind::config, "explain needs the name of an alert");
+      return fail(ErrorKind::config, "explain needs the name of an alert or a consumer");
     if (*command_ == Command::test_alert && flags_.target.empty())
       return fail(ErrorKind::config, "test-alert needs the name of a target");
     if (*command_ == Command::completion && std::ranges::find(kShells, flags_.target) == kShells.end())

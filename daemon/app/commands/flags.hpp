@@ -51,7 +51,8 @@ struct Flags {
   log::Options log;
   std::string target;                ///< `once TARGET`: "name" or "system/name"; empty: all.
                                      ///< `report TARGET` and `explain ALERT TARGET` as once; `replay FILE`
-  std::string alert;                 ///< of explain
+  std::string alert;                 ///< the first argument of explain, which the daemon interprets
+  std::string consumer;              ///< of explain and test-alert
   std::vector<std::string> files;    ///< of check-rules and test-rules; never empty there
   std::vector<std::string> targets;  ///< of record: "name" or "system/name"; empty: all
   std::vector<std::string> rules;    ///< of replay; empty: those of the configuration

@@ -8,6 +8,7 @@
 #include <optional>
 #include <vector>
 
+#include "daemon/app/commands/consumer_table.hpp"
 #include "daemon/app/commands/scope_table.hpp"
 #include "daemon/app/commands/text_table.hpp"
 #include "daemon/core/base/byte_size.hpp"
@@ -36,7 +37,6 @@ constexpr std::string_view kUnknown = "?";
 constexpr std::string_view kNone = "-";  ///< there is no such thing for this member
 /// No name of a system is longer. A cut one looks like its neighbour: they differ in their ends.
 constexpr std::size_t kMaxCell = 300;
-constexpr std::size_t kMaxConsumers = 20;
 constexpr std::size_t kMaxWires = 40;
 
 std::string shown(std::string_view text) {
@@ -154,7 +154,7 @@ class Printer {
     if (!members_.empty()) out += member_table();
     out += print_scopes(round_.samples, color_);
     out += wire_table();
-    out += consumer_table();
+    out += consumer_lines();
     for (const auto& [subject, text] : journal::details_of(round_))
       out += fmt::format("  {}: {}\n", subject, shorten(text, 500));
     if (!round_.risks) return out;
@@ -269,36 +269,25 @@ class Printer {
     return out;
   }
 
-  /// The worst first; those that are well are only counted beyond kMaxConsumers.
-  std::string consumer_table() {
+  std::string consumer_lines() {
     const auto consumers = consumers_of(round_.samples);
     if (consumers.empty()) return "";
-    TextTable table({"GROUP", "TOPIC", "LAG", "BEHIND", "STATUS", "REASON"});
+    std::vector<exporting::ConsumerLine> lines;
     for (const auto& consumer : consumers) {
-      if (table.size() == kMaxConsumers) break;
-      std::vector<Cell> row{shown(consumer.group), shown(consumer.topic), lag_cell(consumer),
-                            age_cell(consumer)};
-      add_verdict(consumer, row);
-      table.add(std::move(row));
-    }
-    auto out = table.print(color_);
-    if (consumers.size() > table.size()) {
-      out += fmt::format("  and {} more\n", consumers.size() - table.size());
-    }
-    return out;
-  }
-
-  void add_verdict(const ConsumerRow& consumer, std::vector<Cell>& row) {
-    const bool well = consumer.status >= ConsumerStatus::parked;
-    const bool waits = consumer.messages.value_or(0) > 0;
-    if (consumer.status == ConsumerStatus::ok && waits && consumer.members && *consumer.members == 0) {
+      if (lines.size() == exporting::kMaxConsumerLines) break;
+      auto& line = lines.emplace_back(exporting::consumer_line(consumer));
+      if (consumer.status != ConsumerStatus::ok || consumer.messages.value_or(0) <= 0 ||
+          consumer.members != 0.0)
+        continue;
       note("? status: there is a backlog; a single probe cannot determine whether a consumer will connect");
-      row.emplace_back(kUnknown);
-      row.emplace_back(consumer.queue ? "the queue has no consumers" : "the group has no members");
-      return;
+      line.status = kUnknown;
+      line.reason = consumer.queue ? "the queue has no consumers" : "the group has no members";
     }
-    row.emplace_back(name(consumer.status), well ? Tone::good : Tone::bad);
-    row.emplace_back(describe(consumer), well ? Tone::faint : Tone::plain);
+    for (auto& text : consumer_table_notes(lines)) note(std::move(text));
+    auto out = consumer_table(lines).print(color_);
+    if (consumers.size() > lines.size())
+      out += fmt::format("  and {} more\n", consumers.size() - lines.size());
+    return out;
   }
 
   /// Where nobody leads or replicates (nodes, clocks), the columns about that are left out.
@@ -341,23 +330,6 @@ class Printer {
     const auto sent = wire.loss_samples.value_or(0);
     const auto lost = std::round(wire.loss_ratio.value_or(0) * sent);
     return {fmt::format("{:.0f} of {:.0f}", lost, sent), lost > 0 ? Tone::bad : Tone::plain};
-  }
-
-  Cell lag_cell(const ConsumerRow& consumer) {
-    if (!consumer.messages) return {kUnknown, Tone::bad};
-    const bool at_least = consumer.unknown_partitions.value_or(0) > 0;
-    if (at_least) note(">= lag: some partitions could not be queried");
-    return (at_least ? ">= " : "") + count(*consumer.messages);
-  }
-
-  Cell age_cell(const ConsumerRow& consumer) {
-    const auto error = consumer.error_seconds.value_or(0);
-    const bool at_least = std::isinf(error);
-    if (!consumer.seconds) return {kUnknown, at_least ? Tone::plain : Tone::bad};
-    if (*consumer.seconds == 0) return "0s";
-    if (at_least) note(">= behind: a lower bound, because the age of the oldest message is unknown");
-    return fmt::format("{}{}{}", at_least ? ">= " : "", spoken_duration(*consumer.seconds),
-                       at_least || error < 0.01 ? "" : fmt::format(" +- {}", spoken_duration(error)));
   }
 
   std::vector<Cell> row(const std::string& name, const Member& member) {

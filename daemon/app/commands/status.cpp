@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "daemon/alerting/templates/template_builtins.hpp"
+#include "daemon/app/commands/consumer_table.hpp"
 #include "daemon/app/commands/daemon_client.hpp"
 #include "daemon/app/commands/text_table.hpp"
 #include "daemon/core/base/name_some.hpp"
@@ -184,6 +185,28 @@ std::string unmeasured_signal_lines(std::span<wire::JsonReader> targets) {
   return out;
 }
 
+/// The daemon sends the consumers only for `status TARGET`.
+std::string consumer_section(wire::JsonReader& target, bool color) {
+  std::vector<exporting::ConsumerLine> lines;
+  for (auto& consumer : target.list("consumers")) {
+    lines.push_back({.group = printable_field(consumer, "group"),
+                     .topic = printable_field(consumer, "topic"),
+                     .backlog = printable_field(consumer, "backlog"),
+                     .lag = printable_field(consumer, "lag"),
+                     .status = printable_field(consumer, "status"),
+                     .reason = printable_field(consumer, "reason")});
+  }
+  if (lines.empty()) return "";
+  auto table = consumer_table(lines);
+  table.wrap_last_cells(kScreenColumns);
+  auto out = fmt::format("\nConsumers of {} {}:\n{}", printable_field(target, "system"),
+                         printable_field(target, "name"), table.print(color));
+  if (const auto omitted = target.if_count("omitted_consumers").value_or(0); omitted > 0)
+    out += fmt::format("  and {} more\n", omitted);
+  for (const auto& note : consumer_table_notes(lines)) out += "  " + paint(note, Tone::faint, color) + "\n";
+  return out + "  To see when one of them warns or pages, run: quorumwatch explain NAME\n";
+}
+
 std::string omitted_targets(std::span<wire::JsonReader> targets) {
   std::map<std::string, std::size_t> by_state;
   for (auto& target : targets) ++by_state[printable_field(target, "state")];
@@ -220,6 +243,7 @@ Result<StatusScreen> status_screen(std::string_view body, std::string_view url, 
   text += unlisted_voter_lines(targets, is_brief ? 1 : targets.size());
   text += blind_spot_lines(targets, is_brief ? 1 : kMaxTargetsInFull);
   text += refused_write_lines(targets, is_brief ? 1 : targets.size());
+  for (auto& target : targets) text += consumer_section(target, color);
   auto recent = health.list("recent");
   text += recent_event_lines(recent, is_brief ? 1 : recent.size());
   text += unmeasured_signal_lines(targets);

@@ -12,11 +12,28 @@
 #include "daemon/app/commands/inputs.hpp"
 #include "daemon/app/notify_plan.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/tuning.hpp"
 
 namespace qw {
 namespace {
 
 using Receivers = Result<notify::TestRoute>;
+
+/// The labels that name the requested consumer. RabbitMQ has no groups. Elsewhere, only a probe could tell a
+/// queue from a group, so a queue is named with `--label`.
+Labels requested_consumer(const Flags& flags, std::string_view system) {
+  Labels labels;
+  if (!flags.consumer.empty()) labels.set(system == "rabbitmq" ? "topic" : "consumer_group", flags.consumer);
+  for (const auto& [name, value] : flags.labels) {
+    if (name == "consumer_group" || name == "topic") labels.set(name, value);
+  }
+  return labels;
+}
+
+/// Null if none matches.
+const ConsumerTuning* entry_of(const Labels& consumer, const config::TargetCommon& target) {
+  return target.tuning ? target.tuning->find(consumer.get("consumer_group"), consumer.get("topic")) : nullptr;
+}
 
 /// The labels that an alert of this target has before the external labels and relabelling. Later sources take
 /// precedence.
@@ -25,6 +42,11 @@ Labels test_alert_labels(const Flags& flags, const config::Config& config,
   Labels labels;
   for (const auto& [name, value] : config.rules.scrape_labels) labels.set(name, value);
   for (const auto& [name, value] : target.labels) labels.set(name, value);
+  const auto consumer = requested_consumer(flags, target.system);
+  if (const auto* const entry = entry_of(consumer, target)) {
+    for (const auto& [name, value] : entry->labels) labels.set(name, value);
+  }
+  for (const auto& [name, value] : consumer) labels.set(name, value);
   labels.set("system", target.system);
   labels.set("target", target.name);
   labels.set("severity", flags.severity);
@@ -88,6 +110,13 @@ int test_alert_command(const Flags& flags, std::ostream& out, std::ostream& err)
   if (!target) return refuse(target.error().message());
   const auto options = notify_options(config);
   if (!options) return refuse(options.error().message());
+
+  if (!flags.consumer.empty() && entry_of(requested_consumer(flags, target->system), *target) == nullptr) {
+    out << fmt::format(
+        "no entry of `consumers` matches '{}', so the alert has the target's labels; an entry with `topic` "
+        "needs --label=topic=NAME\n",
+        sanitize(flags.consumer));
+  }
 
   const SystemClock clock;
   Alert alert;

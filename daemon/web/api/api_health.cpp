@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <iterator>
 #include <map>
+#include <span>
 #include <utility>
 
 #include "daemon/alerting/health/alerts.hpp"
@@ -19,6 +20,7 @@
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/report.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
+#include "daemon/web/api/consumer_line.hpp"
 #include "daemon/web/api/json_stream.hpp"
 #include "daemon/web/pages/cluster.hpp"
 #include "daemon/web/pages/disabled_alert.hpp"
@@ -139,6 +141,21 @@ void write_unmeasured(const Round& round, const status::View& view, JsonStream& 
                });
 }
 
+void write_worst_consumers(const Round& round, JsonStream& out) {
+  const auto all = consumers_of(round.samples);
+  const auto worst = std::span(all).first(std::min(all.size(), kMaxConsumerLines));
+  out.key("consumers").objects(worst, [](const ConsumerRow& row, JsonStream& entry) {
+    const auto line = consumer_line(row);
+    entry.key("group").text(line.group);
+    entry.key("topic").text(line.topic);
+    entry.key("backlog").text(line.backlog);
+    entry.key("lag").text(line.lag);
+    entry.key("status").text(line.status);
+    entry.key("reason").text(line.reason);
+  });
+  out.key("omitted_consumers").value(all.size() - worst.size());
+}
+
 /// Of the incident's worst alert; empty if that is not firing.
 std::string_view delivery_of_incident(const journal::IncidentRecord& incident, const status::View& view) {
   if (!incident.alert) return {};
@@ -245,7 +262,9 @@ net::ServerReply health_reply(const status::View& view, const std::vector<Target
              });
              out.key("targets").objects(targets, [&](const TargetVerdict& target, JsonStream& entry) {
                write_target_health(target, entry);
-               if (!wanted.empty() && target.round != nullptr) write_unmeasured(*target.round, view, entry);
+               if (wanted.empty() || target.round == nullptr) return;
+               write_unmeasured(*target.round, view, entry);
+               write_worst_consumers(*target.round, entry);
              });
              write_recent_events(view, wanted, out.key("recent"));
            }) + '\n');

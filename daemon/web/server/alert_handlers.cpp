@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <boost/asio/error.hpp>
 #include <boost/system/system_error.hpp>
+#include "daemon/alerting/health/consumer_explanation.hpp"
 #include "daemon/alerting/promql/printer.hpp"
 #include "daemon/alerting/rules/explain.hpp"
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/alerting/templates/template_builtins.hpp"
 #include "daemon/core/base/text.hpp"
-#include "daemon/history/journal/report.hpp"
 #include "daemon/web/api/api_rules.hpp"
 #include "daemon/web/api/gather.hpp"
 #include "daemon/web/api/query_json.hpp"
@@ -42,20 +42,6 @@ std::vector<std::string> loaded_alerts(const rules::RuleEngine& engine) {
     }
   }
   return names;
-}
-
-/// Empty if the target is known, or if none is requested.
-std::string unknown_target_text(const store::Snapshot& snapshot, std::string_view requested) {
-  std::vector<std::string_view> names;
-  for (const auto& round : snapshot.rounds) {
-    if (journal::is_about(round->target, requested)) return {};
-    names.push_back(round->target.name);
-  }
-  if (requested.empty()) return {};
-  const auto shown = sanitize(requested);
-  const auto near = nearest(shown, names);
-  return fmt::format("this daemon has not probed a target '{}'{}\n", shown,
-                     near ? fmt::format("; did you mean '{}'?", *near) : "");
 }
 
 }  // namespace
@@ -98,18 +84,57 @@ QuerySettings query_settings(const RuleService& service) {
 Task<net::ServerReply> AlertHandlers::explain(std::string query) {
   const Form form(query, "");
   const auto alert = full_name(std::string(form.get("alert")));
-  const std::string target(form.get("target"));
-  if (auto unknown = unknown_target_text(*service_->store().snapshot(), target); !unknown.empty())
-    co_return net::text_reply(404, std::move(unknown));
-  auto explained = co_await explanation(alert, target);
-  if (!explained) co_return timeout_reply(explained.error());
-  co_return explained->empty() ? net::text_reply(404, unknown_alert_text(alert) + "\n")
-                               : net::text_reply(200, std::move(*explained));
+  // The command passes its arguments in order, so the first may name a target or a consumer instead.
+  const bool has_alert = std::ranges::count(loaded_alerts(service_->runner().engine()), alert) > 0;
+  if (!has_alert && is_disabled(alert)) co_return net::text_reply(404, unknown_alert_text(alert) + "\n");
+  std::vector<std::string> words{has_alert ? "" : alert, std::string(form.get("target")),
+                                 std::string(form.get("consumer"))};
+  std::erase(words, "");
+
+  auto find = [snapshot = service_->store().snapshot(), words,
+               unknown_alert = has_alert ? "" : unknown_alert_text(alert)] {
+    return find_explain_subject(snapshot->rounds, words, unknown_alert);
+  };
+  auto finding = async::run(pool_, std::move(find), {.lane = "explain"});
+  const auto subject = co_await std::move(finding);
+  if (!subject && subject.error().kind() == ErrorKind::timeout) co_return timeout_reply(subject.error());
+  if (!subject) co_return net::text_reply(404, subject.error().message() + "\n");
+
+  std::string text;
+  if (!subject->consumer.empty()) {
+    const auto of_consumer = co_await consumer_explanation(*subject, /*lists_problems=*/!has_alert);
+    if (!of_consumer) co_return timeout_reply(of_consumer.error());
+    text = *of_consumer;
+  }
+  if (has_alert) {
+    const auto of_alert = co_await explanation(alert, *subject);
+    if (!of_alert) co_return timeout_reply(of_alert.error());
+    text = text.empty() ? *of_alert : text + "\n" + *of_alert;
+  }
+  co_return net::text_reply(200, std::move(text));
+}
+
+Task<Result<std::string>> AlertHandlers::consumer_explanation(ExplainSubject subject, bool lists_problems) {
+  auto& verdict = service_->verdict();
+  auto write = [snapshot = service_->store().snapshot(), histories = verdict.consumers(),
+                policy = verdict.policy(), state = verdict.state(), subject = std::move(subject),
+                lists_problems] {
+    std::string out;
+    for (const auto& round : snapshot->rounds) {
+      if (!health::is_requested(round->target, subject.target)) continue;
+      const auto found = histories.find(round->target);
+      const auto text = health::explain_consumer(*round, found == histories.end() ? nullptr : found->second,
+                                                 policy, subject.consumer);
+      if (!text.empty()) out += (out.empty() ? "" : "\n") + text;
+    }
+    return lists_problems ? out + health::explain_problems(state, "", subject.target, subject.consumer) : out;
+  };
+  return async::run(pool_, std::move(write), {.lane = "explain"});
 }
 
 Task<net::ServerReply> AlertHandlers::alert_page(std::string alert) {
   alert = full_name(alert);
-  auto explained = co_await explanation(alert, "");
+  auto explained = co_await explanation(alert, {});
   if (!explained) co_return timeout_reply(explained.error());
   const unsigned code = explained->empty() ? 404 : 200;
   if (explained->empty()) explained = unknown_alert_text(alert);
@@ -150,7 +175,7 @@ net::ServerReply AlertHandlers::graph(std::string_view query) const {
 }
 
 /// Why the alert is or is not firing; empty if no rule defines it.
-Task<Result<std::string>> AlertHandlers::explanation(std::string alert, std::string target) {
+Task<Result<std::string>> AlertHandlers::explanation(std::string alert, ExplainSubject subject) {
   const auto turn = co_await explaining_->acquire();
   if (!turn) throw boost::system::system_error(asio::error::operation_aborted);
   const auto known = std::make_shared<const rules::EngineSnapshot>(
@@ -160,7 +185,8 @@ Task<Result<std::string>> AlertHandlers::explanation(std::string alert, std::str
   const rules::ExplainContext context{.options = service_->promql_options(),
                                       .now = now,
                                       .offset = service_->runner().wall_offset(),
-                                      .target = std::move(target),
+                                      .target = std::move(subject.target),
+                                      .consumer = std::move(subject.consumer),
                                       .rounds = service_->store().snapshot()->rounds,
                                       .problems = service_->verdict().state()};
   const auto write = [known, gathered, context] { return rules::explain_alert(*known, *gathered, context); };
@@ -188,11 +214,15 @@ std::string AlertHandlers::full_name(const std::string& alert) const {
   return !is_loaded(alert) && is_loaded(kAlertPrefix + alert) ? kAlertPrefix + alert : alert;
 }
 
-std::string AlertHandlers::unknown_alert_text(std::string_view alert) const {
+bool AlertHandlers::is_disabled(std::string_view alert) const {
   const auto is_same = [alert](const std::string& name) {
     return name == alert || kAlertPrefix + name == alert || name == kAlertPrefix + std::string(alert);
   };
-  if (std::ranges::any_of(service_->disabled(), is_same)) return "this alert is disabled in rules.overrides";
+  return std::ranges::any_of(service_->disabled(), is_same);
+}
+
+std::string AlertHandlers::unknown_alert_text(std::string_view alert) const {
+  if (is_disabled(alert)) return "this alert is disabled in rules.overrides";
   const auto names = loaded_alerts(service_->runner().engine());
   if (names.empty()) return "no alerting rules are loaded; check rules.builtin and rules.files";
   const auto near = nearest(alert, std::vector<std::string_view>(names.begin(), names.end()));

@@ -5,6 +5,7 @@
 #include "daemon/core/async/slots.hpp"
 #include "daemon/web/api/query_api.hpp"
 #include "daemon/web/pages/alert_view.hpp"
+#include "daemon/web/server/explain_request.hpp"
 
 namespace qw::exporting {
 
@@ -27,9 +28,11 @@ class AlertHandlers {
   status::AlertViews alerts(std::string_view name = "", const status::DeliveryOf& delivery = nullptr) const;
 
  private:
-  Task<Result<std::string>> explanation(std::string alert, std::string target);
+  Task<Result<std::string>> explanation(std::string alert, ExplainSubject subject);
+  Task<Result<std::string>> consumer_explanation(ExplainSubject subject, bool lists_problems);
   /// Users may leave out the prefix of the shipped alerts.
   std::string full_name(const std::string& alert) const;
+  bool is_disabled(std::string_view alert) const;
   std::string unknown_alert_text(std::string_view alert) const;
 
   RuleService* service_;

@@ -128,8 +128,8 @@ TEST(Rules, CommandsNeedTheirArguments) {
     return flags ? "" : flags.error().message();
   };
   EXPECT_EQ(refused({"check-rules"}), "check-rules needs a file");
-  EXPECT_EQ(refused({"explain"}), "explain needs the name of an alert");
-  EXPECT_EQ(refused({"explain", "A", "B", "C"}), "unexpected argument 'C'");
+  EXPECT_EQ(refused({"explain"}), "explain needs the name of an alert or a consumer");
+  EXPECT_EQ(refused({"explain", "A", "B", "C", "D"}), "unexpected argument 'D'");
   EXPECT_EQ(refused({"test-rules", "a", "--promql.version=4"}), "--promql.version: expected 2 or 3, got '4'");
   EXPECT_EQ(refused({"test-rules", "a", "b"}), "");
 }
