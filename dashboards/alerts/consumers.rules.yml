@@ -15,7 +15,8 @@ groups:
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
           unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
-      # quorumwatch_consumer_status is "stopped", and the consumer is expected to run (docs/concepts.md#when-a-consumer-pages).
+      # A consumer that is expected to run has had a backlog, no members and no progress for 5 minutes, or for its longer `consumer_window`
+      # (docs/consumers.md#the-rule). quorumwatch_consumer_status is usually "stopped".
       - alert: QuorumwatchConsumerStopped
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_stopped"}) == 2
         labels:
@@ -34,25 +35,6 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_stopped',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
-      # quorumwatch_consumer_status is "stopped", and the consumer is not declared. It may be a leftover or a scheduled job.
-      - alert: QuorumwatchConsumerStopped
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_inactive"}) == 2
-        labels:
-          severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}consumer stopped{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
-        annotations:
-          summary: Consumer group has a backlog and no active members.
-          description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
-          first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
-          resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_inactive',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
-          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStopped
       # A deliberately deleted group looks the same, so this is a warning and lasts only 1 hour.
       - alert: QuorumwatchConsumerForgotten
         expr: max without (instance, node, pod) (quorumwatch_consumer_status{status="forgotten"}) == 1
@@ -68,34 +50,8 @@ groups:
           first_step: >-
             Unless the group was deleted on purpose, keep its application stopped until you have restored its position.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerForgotten
-      # quorumwatch_consumer_status is "stalled". `consumer_window` sets the period of that status.
-      - alert: QuorumwatchConsumerStalled
-        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_stalled"}) == 2
-        labels:
-          severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}consumer stalled{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
-        annotations:
-          summary: Consumer group is not making progress.
-          description: >-
-            {{ $labels.system }} {{ $labels.target }}:
-            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
-          first_step: >-
-            {{ range printf "topk(1, quorumwatch_problem_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.first_step }}{{ end }}
-          members: >-
-            {{ range printf "topk(1, quorumwatch_problem_members_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
-          resolution: >-
-            {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_stalled',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
-            $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
-          cause: &cause_of_lag >-
-            {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
-            $labels.system $labels.target | query | sortByLabel "alertname" }}
-            {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
-            {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
-          runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
       # A consumer that is expected to run has made no progress on a partition for 15 minutes, or for its longer `consumer_window`.
+      # quorumwatch_consumer_status is usually "stalled".
       - alert: QuorumwatchConsumerStalled
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_hung"}) == 2
         labels:
@@ -116,7 +72,11 @@ groups:
           resolution: >-
             {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_hung',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
-          cause: *cause_of_lag
+          cause: &cause_of_lag >-
+            {{ range printf "ALERTS{alertname=~'QuorumwatchPartitionsLeaderless|QuorumwatchRebalanceStorm',system=%q,target=%q}"
+            $labels.system $labels.target | query | sortByLabel "alertname" }}
+            {{- if eq .Labels.alertname "QuorumwatchPartitionsLeaderless" }}The cluster has partitions without a leader.
+            {{ else if eq .Labels.consumer_group $labels.consumer_group }}The consumer group keeps rebalancing. {{ end }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled
       # quorumwatch_consumer_status is "blocked". `consumer_window` sets the period of that status.
       - alert: QuorumwatchConsumerBlocked
@@ -156,8 +116,8 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='consumer_slow',system=%q,target=%q,consumer_group=%q,topic=%q,daemon=%q})"
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerSlow
-      # quorumwatch_consumer_lag_seconds exceeds `consumer_lag` (10 minutes). The default does not apply to a job that commits at its
-      # usual interval.
+      # quorumwatch_consumer_lag_seconds exceeds `consumer_lag` (10 minutes). The default is higher for a scheduled job whose usual lag the daemon
+      # has learnt.
       - alert: QuorumwatchConsumerLagging
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="consumer_lagging"}) == 2
         labels:
@@ -180,8 +140,8 @@ groups:
             $labels.system $labels.target $labels.consumer_group $labels.topic $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           cause: *cause_of_lag
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchConsumerLagging
-      # quorumwatch_consumer_lag_seconds exceeds `consumer_lag_critical`. That threshold has no default, because only a team knows
-      # which lag is worth a page.
+      # quorumwatch_consumer_lag_seconds exceeds `consumer_lag_critical`. Only a consumer with `purpose: work` has a default (15 minutes), because
+      # only a team knows which lag is worth a page.
       - alert: QuorumwatchConsumerLagLong
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:consumer_problem{code="consumer_lag_long"}) == 2
         labels:

@@ -61,8 +61,10 @@ def target(shown):
     bootstrap: [{bootstrap}]
     controllers: [{controllers}]
     consumer_window: 10s
-    # Without this entry, a stopped consumer only warns during the daemon's first hour.
-    consumers: [{{match: shipping|analytics|ledger, purpose: work}}]
+    consumers:
+      # Without this threshold, the group would page 5 minutes after it stops, or 15 minutes after it stalls.
+      - {{match: shipping, purpose: work, thresholds: {{consumer_lag_critical: 30s}}}}
+      - {{match: analytics|ledger, purpose: work}}
     canary: {{topic: {CANARY_TOPIC}, interval: 250ms}}
 """
 

@@ -62,10 +62,11 @@ def _start_clients(shown: stage.Shown, kind: str) -> None:
 
 
 def targets(shown: stage.Shown) -> str:
-    """Its lines in the daemon's configuration. They declare the workers, so that a dead one pages in the first hour."""
+    """Its lines in the daemon's configuration. The threshold makes a dead worker page after a minute."""
     return "".join(
         f"  - {{system: {_SYSTEMS[kind]}, name: jobs, members: [{_address(shown, kind)}], {_SETTINGS[kind]}"
-        "consumer_window: 15s, consumers: [{topic: jobs, purpose: work}], interval: 3s, timeout: 3s}\n"
+        "consumer_window: 15s, interval: 3s, timeout: 3s, "
+        "consumers: [{topic: jobs, purpose: work, thresholds: {consumer_lag_critical: 30s}}]}\n"
         for kind in _running(shown)
     )
 

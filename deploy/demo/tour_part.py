@@ -14,8 +14,8 @@ STOPS = {
     "postgres-split": ("quorumwatch", "postgres/orders", "two primaries on two timelines, and how far they diverge", "QuorumwatchSplitBrain, immediately"),
     "postgres-lag": ("quorumwatch", "postgres/orders", "lag grows while the link stays up", "QuorumwatchReplicationLag, 90 s"),
     "postgres-cut": ("quorumwatch", "postgres/orders", "the link is down after 3 s, and lag grows", "QuorumwatchReplicationLinkDown, 1 min"),
-    "kafka-stall": ("quorumwatch", "kafka/streams", "shipping is stalled: its members are connected but do not commit", "QuorumwatchConsumerStalled, 2 min"),
-    "kafka-dead-consumer": ("quorumwatch", "kafka/streams", "shipping is stopped: the group has no members", "QuorumwatchConsumerStopped, 1 min"),
+    "kafka-stall": ("quorumwatch", "kafka/streams", "shipping is stalled: its members are connected but do not commit", "QuorumwatchConsumerLagLong, 1 min"),
+    "kafka-dead-consumer": ("quorumwatch", "kafka/streams", "shipping is stopped: the group has no members", "QuorumwatchConsumerLagLong, 1 min"),
     "kafka-broker": ("quorumwatch", "kafka/streams", "a broker is down and partitions are under-replicated", "QuorumwatchPartitionsUnderReplicated, 5 min"),
     "kafka-rebalance": ("quorumwatch", "kafka/streams", "shipping rebalances continuously", "QuorumwatchRebalanceStorm, about 15 s"),
     "kafka-open-transaction": ("quorumwatch", "kafka/streams", "ledger is blocked by an open transaction", "QuorumwatchConsumerBlocked, 2 min"),
@@ -25,7 +25,7 @@ STOPS = {
     "consul-lost-watch": ("quorumwatch", "application/transcode", "two leaders, and which one holds the lock", "QuorumwatchLeaderWithoutLock, immediately"),
     "zookeeper-kill": ("quorumwatch", "zookeeper/locks", "a new leader in the next epoch; one more failure loses quorum", "QuorumwatchQuorumAtRisk, 5 min"),
     "rabbitmq-poison": ("quorumwatch", "rabbitmq/jobs", "a poison message and the backlog behind it", "QuorumwatchConsumerPoisoned, 1 min"),
-    **{f"{kind}-dead-worker": ("quorumwatch", f"{system}/jobs", "jobs is stopped: it has a backlog and no worker", "QuorumwatchConsumerStopped, 90 s")
+    **{f"{kind}-dead-worker": ("quorumwatch", f"{system}/jobs", "jobs is stopped: it has a backlog and no worker", "QuorumwatchConsumerLagLong, 1 min")
        for kind, system in (("rabbitmq", "rabbitmq"), ("nats", "nats"), ("temporal", "temporal"), ("stream", "redis"))},
     "mysql-split": ("quorumwatch", "mysql/shop", "two writers, and the transactions that only one has", "QuorumwatchSplitBrain, 5 s"),
     "galera-cut": ("quorumwatch", "mysql/galera", "one node is in a minority and does not serve", "QuorumwatchMemberNotServing, 5 min"),

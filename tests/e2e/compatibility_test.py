@@ -28,6 +28,7 @@ from e2e.compat.installation import (
 MOST_DOWNTIME = 3600  # seconds; kMostDowntime in daemon/alerting/rules/state_file.hpp
 HISTORY_SLOT = 300  # seconds; Week::kSlot in daemon/history/week/week.hpp
 SLACK = 2  # seconds between the save of the state and the modification time of its file
+WAITING_CONSUMER = r'(?m)^quorumwatch_problem{code="consumer_lagging",.*topic="jobs".*} 1$'
 
 
 def seconds(text):
@@ -52,7 +53,7 @@ class Release:
     def setUp(self):
         self.site = self.enterContext(Installation(self.name))
         self.stored = json.loads((self.site.folder / "alerts.json").read_text())
-        # The verdict now counts the wait of these, so they continue as its problems.
+        # These pending warnings continue as waiting problems of the lag warning.
         self.waiting = [
             alert
             for alert in self.stored["alerts"]
@@ -134,12 +135,8 @@ class Release:
                 self.assertLess(start, earliest, "the alert started again")
                 self.assertGreater(start, self.expected_start(stored, earliest) - refresh - SLACK)
                 self.assertLess(start, self.expected_start(stored, latest) + SLACK)
-        for stored in self.waiting:
-            status = stored["labels"]["status"]
-            self.assertRegex(
-                self.site.get("/metrics"),
-                rf'(?m)^quorumwatch_problem{{code="consumer_{status}",.*status="{status}",.*topic="jobs".*}} 1$',
-            )
+        if self.waiting:
+            self.assertRegex(self.site.get("/metrics"), WAITING_CONSUMER)
         self.assertEqual(self.site.metric("quorumwatch_alert_state_corrupt_total"), 0)
         self.assertEqual(self.site.stop(), 0, self.site.log())
 
@@ -348,8 +345,7 @@ class SinceWaitingProblems(SinceVerdict):
     def test_a_waiting_problem_continues_without_a_probe(self):
         # Redis is not started, so only the stored state can know about the list.
         self.site.start()
-        waiting = r'(?m)^quorumwatch_problem{code="consumer_stalled",.*topic="jobs".*} 1$'
-        self.site.wait_for(lambda: re.search(waiting, self.site.get("/metrics")), "the stored problem")
+        self.site.wait_for(lambda: re.search(WAITING_CONSUMER, self.site.get("/metrics")), "the stored problem")
 
 
 class Release060(SinceWaitingProblems, unittest.TestCase):

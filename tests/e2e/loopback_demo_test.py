@@ -139,7 +139,7 @@ class LoopbackDemo(unittest.TestCase):
         self.expect_notification_and_recovery(
             {
                 "postgres-lag": "QuorumwatchReplicationLag: postgres",
-                "stream-dead-worker": "QuorumwatchConsumerStopped: redis",
+                "stream-dead-worker": "QuorumwatchConsumerLagLong: redis",
                 "redis-split": "QuorumwatchSplitBrain: redis",
                 "etcd-flap": "QuorumwatchElectionStorm: etcd",
             }

@@ -14,6 +14,8 @@ RULES = os.path.join(ROOT, "dashboards", "alerts", "*.rules.yml")
 HEALTH = pathlib.Path(ROOT, "daemon", "alerting", "health")
 # The verdict derives the waits of these codes from the failover time.
 VARYING_WAITS = {"commits_hang", "no_leader", "quorum_lost", "reads_failing", "target_down", "writes_failing"}
+# The finder of these times the consumer's pause itself, so their codes have no wait.
+CONSUMER_WAITS = {"consumer_stopped": "5m", "consumer_hung": "15m"}
 
 
 @dataclasses.dataclass
@@ -146,6 +148,8 @@ def total_wait(code: str, period: str, codes: str) -> str:
     """The verdict's wait for a code in the table `codes`, plus the rule's `for` period in seconds."""
     if code in VARYING_WAITS:
         return "varies"
+    if code in CONSUMER_WAITS:
+        return CONSUMER_WAITS[code]
     seconds = int(re.search(rf"QW_CODE\({code}\)[^}}]*\.wait = (\d+)", codes)[1]) + int(period.removesuffix("s") or 0)
     return short_duration(seconds) if seconds else ""
 

@@ -43,16 +43,16 @@ tests:
   - name: QuorumwatchConsumerStalled
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_problem{code="consumer_stalled",system="kafka",target="broken",consumer_group="shop",topic="orders",status="stalled",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
-      - {series: 'quorumwatch_problem_info{code="consumer_stalled",system="kafka",target="broken",consumer_group="shop",topic="orders",status="stalled",team="a",instance="a:10979",node="n",pod="p",precision="at least",text="group shop on orders: 2 of 50 partitions (17, 42) have not advanced.",first_step="Read the log of the consumer that is not advancing."}', values: "90x1 stale"}
-      - {series: 'quorumwatch_problem{code="consumer_stalled",system="kafka",target="broken",consumer_group="mail",topic="orders",status="stalled",team="a",instance="a:10979",node="n",pod="p"}', values: "1x2"}
-      - {series: 'quorumwatch_problem_info{code="consumer_stalled",system="kafka",target="broken",consumer_group="mail",topic="orders",status="stalled",team="a",instance="a:10979",node="n",pod="p",text="another subject."}', values: "180x2"}
+      - {series: 'quorumwatch_problem{code="consumer_hung",system="kafka",target="broken",consumer_group="shop",topic="orders",status="stalled",team="a",instance="a:10979",node="n",pod="p"}', values: "1 2 stale"}
+      - {series: 'quorumwatch_problem_info{code="consumer_hung",system="kafka",target="broken",consumer_group="shop",topic="orders",status="stalled",team="a",instance="a:10979",node="n",pod="p",precision="at least",text="group shop on orders: 2 of 50 partitions (17, 42) have not advanced.",first_step="Read the log of the consumer that is not advancing."}', values: "90x1 stale"}
+      - {series: 'quorumwatch_problem{code="consumer_hung",system="kafka",target="broken",consumer_group="mail",topic="orders",status="stalled",team="a",instance="a:10979",node="n",pod="p"}', values: "1x2"}
+      - {series: 'quorumwatch_problem_info{code="consumer_hung",system="kafka",target="broken",consumer_group="mail",topic="orders",status="stalled",team="a",instance="a:10979",node="n",pod="p",text="another subject."}', values: "180x2"}
     alert_rule_test:
       - {alertname: QuorumwatchConsumerStalled, eval_time: 0m, exp_alerts: []}
       - alertname: QuorumwatchConsumerStalled
         eval_time: 1m
         exp_alerts:
-          - exp_labels: {consumer_group: "shop", severity: "warning", status: "stalled", system: "kafka", target: "broken", team: "a", topic: "orders", fault: "kafka broken: warnings"}
+          - exp_labels: {consumer_group: "shop", severity: "critical", status: "stalled", system: "kafka", target: "broken", team: "a", topic: "orders", fault: "kafka broken: consumer stalled"}
             exp_annotations:
               cause: ""
               description: "kafka broken: group shop on orders: 2 of 50 partitions (17, 42) have not advanced."
@@ -60,7 +60,7 @@ tests:
               members: ""
               resolution: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchConsumerStalled"
-              summary: "Consumer group is not making progress."
+              summary: "Consumer group has a backlog and has made no progress for a long time."
       - {alertname: QuorumwatchConsumerStalled, eval_time: 2m, exp_alerts: []}
   - name: QuorumwatchConsumerBlocked
     interval: 1m
@@ -203,8 +203,6 @@ tests:
   - name: a consumer that is not in use only warns
     interval: 1m
     input_series:
-      - {series: 'quorumwatch_problem{code="consumer_inactive",system="kafka",target="main",consumer_group="old",topic="orders",status="stopped"}', values: "2x10"}
-      - {series: 'quorumwatch_problem_info{code="consumer_inactive",system="kafka",target="main",consumer_group="old",topic="orders",status="stopped",precision="at least",text="the group has no members.",first_step="Start it."}', values: "90x10"}
       - {series: 'quorumwatch_problem{code="retention_near",system="kafka",target="main",consumer_group="old",topic="orders"}', values: "2x10"}
       - {series: 'quorumwatch_problem_info{code="retention_near",system="kafka",target="main",consumer_group="old",topic="orders",text="retention is near.",first_step="Double it."}', values: "90x10"}
       - {series: 'quorumwatch_consumer_lost_messages_total{system="kafka",target="main",consumer_group="old",topic="orders"}', values: "0x5 10x20"}
@@ -215,7 +213,6 @@ tests:
       - expr: count by (alertname, severity, consumer_group) (ALERTS{alertstate="firing"})
         eval_time: 10m
         exp_samples:
-          - {labels: '{alertname="QuorumwatchConsumerStopped",severity="warning",consumer_group="old"}', value: 1}
           - {labels: '{alertname="QuorumwatchRetentionOvertakes",severity="warning",consumer_group="old"}', value: 1}
           - {labels: '{alertname="QuorumwatchMessagesLost",severity="warning",consumer_group="old"}', value: 1}
           - {labels: '{alertname="QuorumwatchMessagesLost",severity="critical",consumer_group="shop"}', value: 1}

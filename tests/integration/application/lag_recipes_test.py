@@ -119,6 +119,7 @@ class LagRecipes(Watching):
             until(finish_batch, PATIENCE, f"{consumer} to catch up", pause=0.3)
 
         tuning = "" if IS_DEEP else "  consumer_window: 8s\n"
+        tuning += f"  thresholds: {{consumer_lag_critical: {10 * INTERVAL}s}}\n"
         daemon = self.watch(printed("pgq", [exporter]) + tuning, interval=f"{INTERVAL}s")
         daemon.expect_values('q_consumer_lag_messages{topic="orders"}', 0, 0)
         produce()
@@ -133,8 +134,9 @@ class LagRecipes(Watching):
         written = time.time()
         daemon.expect_values("q_consumer_lag_messages", 5, 5)
         drain("shipping")
-        self.expect_only(daemon, "ConsumerStalled", '"billing"')
-        self.assertEqual(len(daemon.alerts("ConsumerStalled")), 1)
+        daemon.expect_values('q_consumer_status{consumer_group="billing", status="stalled"}', 1)
+        self.expect_only(daemon, "ConsumerLagLong", '"billing"')
+        self.assertEqual(len(daemon.alerts("ConsumerLagLong")), 1)
         self.assert_lag_is_true(daemon, 'quorumwatch_consumer_lag_seconds{consumer_group="billing"}', written)
         self.assertRegex(self.shell(ONCE), r"backlog.produced: \S+ found orders/billing = 10")
         self.assertNotRegex(daemon.page(), "(?i)no leader")

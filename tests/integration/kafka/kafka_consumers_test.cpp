@@ -6,8 +6,8 @@
 #include <map>
 #include <set>
 
+#include "daemon/core/model/affected_partitions.hpp"
 #include "daemon/core/model/consumers.hpp"
-#include "daemon/core/model/stalled_owners.hpp"
 #include "tests/integration/support.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 #include "tests/support/lab/lab.hpp"
@@ -113,8 +113,7 @@ TEST(KafkaConsumers, EveryTroubleIsToldFromTheOthersWithinTwoIntervals) {
   SCOPED_TRACE("before:\n" + text_of(before));
   target.round();
   EXPECT_THAT(without(target.on_call().active(),
-                      {{"QuorumwatchConsumerSlow", "the group slow is slow from the start"},
-                       {"QuorumwatchConsumerStopped", "the group loss has no member"}}),
+                      {{"QuorumwatchConsumerSlow", "the group slow is slow from the start"}}),
               ::testing::IsEmpty());
 
   consumers.raise("stall");
@@ -151,7 +150,7 @@ TEST(KafkaConsumers, EveryTroubleIsToldFromTheOthersWithinTwoIntervals) {
     }
     EXPECT_TRUE(rows.contains("idle") && rows["idle"].status == ConsumerStatus::ok) << "it is merely idle";
     if (rows.contains("stall") && rows["stall"].status == ConsumerStatus::stalled) {
-      EXPECT_THAT(describe_owners(StalledOwners(round).of("stall", "stall")),
+      EXPECT_THAT(describe_owners(partitions_with_status(round, rows["stall"]).owners),
                   ::testing::MatchesRegex("partition 0 owned by [^ ]+ on [0-9.]+"));
     }
     for (const auto& [group, row] : rows) {
@@ -163,10 +162,11 @@ TEST(KafkaConsumers, EveryTroubleIsToldFromTheOthersWithinTwoIntervals) {
     EXPECT_TRUE(told.contains(group)) << group << " is not told\n" << seen;
   EXPECT_GT(rebalances_after, rebalances_before) << seen;
   for (const auto* alert :
-       {"QuorumwatchConsumerStalled", "QuorumwatchConsumerStopped", "QuorumwatchConsumerSlow",
-        "QuorumwatchConsumerBlocked", "QuorumwatchMessagesLost"}) {
+       {"QuorumwatchConsumerSlow", "QuorumwatchConsumerBlocked", "QuorumwatchMessagesLost"}) {
     EXPECT_TRUE(target.on_call().raised(alert)) << alert << "\n" << seen;
   }
+  for (const auto* alert : {"QuorumwatchConsumerStalled", "QuorumwatchConsumerStopped"})
+    EXPECT_FALSE(target.on_call().raised(alert)) << alert << ", although no work is late\n" << seen;
 }
 
 }  // namespace

@@ -11,9 +11,6 @@
 /// What the tests against real Kafka share: three brokers, topic "orders" of six partitions and group "shop".
 namespace qw::probes {
 
-inline constexpr Allowed kShopHasNoConsumer{"QuorumwatchConsumerStopped",
-                                            "the group has committed offsets and lag, and no member"};
-
 /// Bootstrap and controllers of the lab, as a target's options.
 std::string kafka_options_of(const lab::Lab& lab);
 

@@ -100,7 +100,7 @@ void reports_every_offset_as_a_consumer_sees_it(const lab::Lab& lab) {
   EXPECT_EQ(value(round, "quorumwatch_kafka_partitions_leaderless"), 0);
   EXPECT_EQ(value(round, "quorumwatch_quorum_members"), 3);
   EXPECT_EQ(round.facts->round_trips.size(), 6U);
-  expect_quiet(watched, {kShopHasNoConsumer});
+  expect_quiet(watched);
 }
 
 /// The signals decide what is asked beside the rounds; here it is asked by hand, of the probe alone.
@@ -175,7 +175,7 @@ void the_canary_survives_the_death_of_a_broker(lab::Lab& lab) {
     return value(round, "quorumwatch_kafka_canary_received_total").value_or(0);
   };
   watched.until([&](const Round& round) { return received(round) >= 10; });
-  expect_quiet(watched, {kShopHasNoConsumer});
+  expect_quiet(watched);
   ASSERT_TRUE(lab.kill("kafka-2"));
   const Round dead = watched.until([](const Round& round) { return !round.facts->unanswered.empty(); });
   const Round later =
@@ -210,7 +210,7 @@ void darkens_only_its_share(lab::Lab& lab, const std::string& fail, const std::s
   SCOPED_TRACE(fail);
   WatchedTarget watched(kKafka, kafka_options_of(lab), kPace);
   watched.until(is_whole);
-  expect_quiet(watched, {kShopHasNoConsumer});
+  expect_quiet(watched);
   const Round before = watched.until(is_whole);
   const auto truth = ends_in(before);
   const auto commits = commits_in(before, "shop");
@@ -251,8 +251,7 @@ void darkens_only_its_share(lab::Lab& lab, const std::string& fail, const std::s
   const Round second = watched.round();
   EXPECT_EQ(ends_in(second), truth) << reasons_in(second);
   expect_resolved(watched,
-                  {kShopHasNoConsumer,
-                   {"QuorumwatchUnplannedElections", "a controller that returns may force elections"}});
+                  {{"QuorumwatchUnplannedElections", "a controller that returns may force elections"}});
 }
 
 TEST(Kafka, AFrozenOrKilledBrokerDarkensOnlyItsShare) {
@@ -271,7 +270,7 @@ class ControllerFaults {
       : lab_(lab), watched_(kKafka, kafka_options_of(lab), {.interval = 100ms, .timeout = kLongTimeout}) {
     settle();
     first_epoch_ = *seen_.begin();
-    expect_quiet(watched_, {kShopHasNoConsumer});
+    expect_quiet(watched_);
     settle();
   }
 
@@ -410,8 +409,7 @@ TEST(Kafka, CountsEachElectionOfAControllerOnceAndProvesTheOverlapOfACut) {
     faults.cut();
   }
   EXPECT_TRUE(faults.proved_an_overlap());
-  expect_quiet(faults.watched(), {kShopHasNoConsumer,
-                                  {"QuorumwatchUnplannedElections", "the test forces them"},
+  expect_quiet(faults.watched(), {{"QuorumwatchUnplannedElections", "the test forces them"},
                                   {"QuorumwatchElectionStorm", "the test forces the elections"}});
 }
 

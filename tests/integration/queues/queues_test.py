@@ -12,7 +12,10 @@ from support.watching import Watching, main
 
 CLIENT = os.path.join(ROOT, "tests/support/lab/queue-client")
 WINDOW = "consumer_window: 10s"
-DECLARED = "consumers: [{topic: jobs|capped, purpose: work}]"
+DECLARED = (
+    "consumers: [{topic: jobs, purpose: work, thresholds: {consumer_lag_critical: 20s}},"
+    " {topic: capped, purpose: work}, {topic: orders, thresholds: {consumer_lag: 10s}}]"
+)
 
 
 class Queues(Watching):
@@ -57,7 +60,7 @@ class Queues(Watching):
         daemon.expect_values('q_leaders{scope=~"jobs|orders"}', 1, 1)
         daemon.expect_text("can access 1 of 2 virtual hosts and has no permissions on shop")
         daemon.expect_quiet(
-            ConsumerStalled="the worker of `orders` hangs from the start",
+            ConsumerLagging="the worker of `orders` hangs from the start",
             MonitoringIncomplete="the account has no permission on the virtual host `shop`",
         )
         self.poison(daemon)
@@ -109,19 +112,21 @@ class Queues(Watching):
         daemon.expect_text("orders: stalled; 4 messages are pending, including 1 delivered but not acknowledged")
         daemon.expect_values('q_consumer_lag_messages{consumer_group="mirror copy"}', 0)
         daemon.expect_values('count(ALERTS{alertname="QuorumwatchConsumerPoisoned"})', 4)
-        daemon.expect_alert("ConsumerStalled", "orders")
-        self.assertLessEqual(daemon.fired(), {"ConsumerPoisoned", "ConsumerStalled", "MonitoringIncomplete"})
+        daemon.expect_alert("ConsumerLagging", "orders")
+        expected = {"ConsumerPoisoned", "ConsumerLagging", "ConsumerLagLong", "MonitoringIncomplete"}
+        self.assertLessEqual(daemon.fired(), expected)
 
     def death(self, daemon):
         for system in self.at:
             self.lab("kill", f"{system}-jobs")
             self.client(system, "jobs", "send", "5")
-        until(lambda: len(daemon.alerts("ConsumerStopped")) >= 4, PATIENCE, daemon.page)
+        daemon.expect_values('q_consumer_status{status="stopped", topic="jobs"} == 1', 1, 1, 1, 1)
+        until(lambda: len(daemon.alerts("ConsumerLagLong")) >= 4, PATIENCE, daemon.page)
         self.assertCountEqual(
-            [(alert["labels"]["system"], alert["labels"]["topic"]) for alert in daemon.alerts("ConsumerStopped")],
+            [(alert["labels"]["system"], alert["labels"]["topic"]) for alert in daemon.alerts("ConsumerLagLong")],
             [(system, "jobs") for system in self.at],
         )
-        self.assertEqual({alert["labels"]["severity"] for alert in daemon.alerts("ConsumerStopped")}, {"critical"})
+        self.assertEqual({alert["labels"]["severity"] for alert in daemon.alerts("ConsumerLagLong")}, {"critical"})
         daemon.expect_values('q_consumer_lag_messages{system="rabbitmq", topic="jobs"}', 13)
         daemon.expect_values('count(q_consumer_lag_seconds{topic="jobs"} > 5 < 600)', 4)
         daemon.expect_values('q_consumer_dead_letters{state="parked"}', 4)
@@ -180,12 +185,13 @@ class Queues(Watching):
             master.ask("XREADGROUP", "GROUP", "slow", "pod-7", "COUNT", 10, "STREAMS", "jobs", ">")
             daemon = self.watch(
                 printed("redis-streams", [first]).replace(":6379]", f", {second}]")
-                + "  consumer_window: 1s\n  consumers: [{match: slow, purpose: work}]\n",
+                + "  consumer_window: 1s\n"
+                + "  consumers: [{match: slow, purpose: work, thresholds: {consumer_lag_critical: 5s}}]\n",
                 interval="1s",
             )
             daemon.expect_values("q_consumer_lag_messages", 0, 50, 200, 200)
             daemon.expect_text("slow on jobs: stopped; .*?pod-7 has held a message for")
-            daemon.expect_page("ConsumerStopped", "slow")
+            daemon.expect_page("ConsumerLagLong", "slow")
             daemon.expect_values('q_consumer_status{status="uncommitted"} == 1', 1, 1)
             master.ask("XTRIM", "jobs", "MAXLEN", 100)
             daemon.expect_values("q_consumer_lost_messages_total", 0, 90)

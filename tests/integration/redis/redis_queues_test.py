@@ -59,7 +59,7 @@ class RedisQueues(Watching):
         until(lambda: self.redis.ask("LLEN", "celery") == 0, PATIENCE, "the worker to take the tasks")
         self.redis.ask("SELECT", 0)
         target = printed("redis-lists", [self.address]) + "  consumer_window: 3s\n"
-        target += "  consumers: [{match: db1/celery, purpose: work}]\n"
+        target += "  consumers: [{match: db1/celery, thresholds: {consumer_lag_critical: 5s}}]\n"
         daemon = self.watch(target, interval="500ms")
         daemon.expect_values("q_consumer_lag_messages", 0, 0)
         daemon.expect_quiet()
@@ -67,15 +67,15 @@ class RedisQueues(Watching):
         self.lab("kill", "worker")
         self.send_tasks(7)
         daemon.expect_values('q_consumer_lag_messages{topic="db1/celery"}', 7)
-        daemon.expect_alert("ConsumerStalled", "db1/celery")
-        daemon.expect_page("ConsumerStopped", '"db1/celery" shows no progress')
-        self.assertEqual(len([alert for alert in daemon.alerts() if "topic" in alert["labels"]]), 2)
+        daemon.expect_page("ConsumerLagLong", 'Its status is "stopped"')
+        topics = [alert["labels"]["topic"] for alert in daemon.alerts() if "topic" in alert["labels"]]
+        self.assertEqual(topics, ["db1/celery"])
         self.start_worker("second-worker")
         daemon.expect_values("q_consumer_lag_messages", 0, 0)
         daemon.expect_resolved()
 
         self.redis.ask("RPUSH", "queue:default", "first")
-        daemon.expect_alert("ConsumerStalled", "queue:default")
+        daemon.expect_values('q_consumer_status{topic="queue:default", status="stopped"}', 1)
         daemon.rounds(2)
         lag = 'q_consumer_lag_seconds{topic="queue:default"}'
         (before,) = daemon.values(lag)
