@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "daemon/core/model/tuning.hpp"
-
 namespace qw::health {
 namespace {
 
@@ -20,7 +18,7 @@ void ClearedLags::follow(double lag, bool is_working, double elapsed) {
   std::erase_if(kept, [](const Lag& cleared) { return cleared.age > kClearedLagLifetime; });
 
   if (lag >= kLongLag) peak = std::max(peak, lag);
-  if (peak == 0 || lag >= std::min(peak / 2, threshold_of(nullptr, Threshold::consumer_lag))) return;
+  if (peak == 0 || lag >= std::min(peak / 2, kLongLag)) return;
   if (is_working) {
     // The newest stays, because it outlives the longer ones.
     if (kept.size() >= kMaxKept)

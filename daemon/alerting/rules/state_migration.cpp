@@ -49,8 +49,10 @@ constexpr RemovedWarning kRemovedWarnings[] = {{"consumer_inactive", ProblemCode
 
 /// The stored problem waits again, and is reported once a probe finds that the consumer is late.
 void continue_as_lag_warning(ActiveAlert& record) {
+  std::vector<Labels::Pair> labels(record.labels.begin(), record.labels.end());
+  std::erase_if(labels, [](const Labels::Pair& label) { return label.first == "status"; });
+  record.labels = Labels(std::move(labels));
   record.labels.set("alertname", health::code_of(ProblemCode::consumer_lagging).name);
-  record.labels.set("status", "");
   record.annotations.set("reported", "");
   record.annotations.set("metric", metric::kConsumerLagSeconds);
 }

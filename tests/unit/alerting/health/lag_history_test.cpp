@@ -46,6 +46,12 @@ TEST(ClearedLags, ALagThatExpiresOrOnlyWaversIsNotCleared) {
   EXPECT_EQ(lags.usual(), 0);
 }
 
+TEST(ClearedLags, ARunThatTakesSomeTimeCountsOnce) {
+  ClearedLags lags;
+  for (int lag = 1000; lag >= 0; lag -= 50) lags.follow(lag, /*is_working=*/true, 5);
+  EXPECT_EQ(lags.kept.size(), 1U);
+}
+
 TEST(LagTrend, EitherAFallingLagOrAFallingBacklogIsCatchingUp) {
   LagTrend trend;
   const auto stays_behind_at = [&trend](double lag, std::uint64_t backlog) {
