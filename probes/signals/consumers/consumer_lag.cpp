@@ -8,6 +8,7 @@
 #include "probes/signals/consumers/consumer_evidence.hpp"
 #include "probes/signals/consumers/consumer_reads.hpp"
 #include "probes/signals/consumers/consumer_samples.hpp"
+#include "probes/signals/consumers/dead_letters.hpp"
 #include "probes/signals/consumers/partition_choice.hpp"
 
 namespace qw::signals {
@@ -43,20 +44,6 @@ bool lacks_coordinator(const Facts& facts) {
     return warning.part == name(GapPart::consumer_groups) &&
            (warning.reason == GapReason::timeout || warning.reason == GapReason::unavailable);
   });
-}
-
-/// Dead letters need no consumer, so their backlog is neither late nor lost.
-void park(Consumer& consumer) {
-  consumer.status = ConsumerStatus::parked;
-  consumer.activity.reset();
-  consumer.unread = consumer.lost = 0;
-  for (auto& place : consumer.places) place.status = ConsumerStatus::parked;
-}
-
-/// A consumer that is up to date always has some backlog, and listing it would only cost memory.
-bool may_need_explanation(const ConsumerReport& report, const ConsumerDetail& detail) {
-  if (report.consumer->status != ConsumerStatus::ok) return report.consumer->status != ConsumerStatus::parked;
-  return report.sum.seconds && report.sum.seconds->value >= seconds(least_notable_lag(detail));
 }
 
 struct Hash {
@@ -341,7 +328,7 @@ void ConsumerLag::State::judge_all() {
     for (auto& consumer : group->consumers) {
       if (group->round == round) {
         evaluate_consumer(*group, consumer, window_of(detail, name, consumer.topic), round);
-        if (group->has_no_members() && is_for_dead_letters(detail, name, consumer.topic)) park(consumer);
+        park_dead_letters(*group, consumer, detail);
         choose_partitions(*group, consumer, detail);
       } else {
         consumer.status = consumer.is_forgotten() ? ConsumerStatus::forgotten : ConsumerStatus::unknown;
@@ -361,7 +348,7 @@ ConsumerReport ConsumerLag::State::report_on(const Group& group, Consumer& consu
   if (report.told) report.sum = summarize(group, consumer, round, lagging);
   const auto key = consumer_key(group.name, consumer.topic);
   report.owners = owners.find(key);
-  if (!lagging.empty() && may_need_explanation(report, detail))
+  if (!lagging.empty() && may_need_explanation(consumer, report.sum, detail))
     partitions.push_back(
         {.key = key, .total = consumer.places.size(), .lagging = lagging, .owners = report.owners});
   if (const auto& lag = report.sum.seconds; lag && consumer.activity)

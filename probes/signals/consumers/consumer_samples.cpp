@@ -6,6 +6,7 @@
 #include <tuple>
 #include <unordered_set>
 #include "probes/signals/consumers/consumer_metrics.hpp"
+#include "probes/signals/consumers/dead_letters.hpp"
 #include "probes/signals/consumers/pause_samples.hpp"
 
 namespace qw::signals {

@@ -23,13 +23,15 @@ bool in_trouble(ConsumerStatus status) {
   }
 }
 
+/// A shorter lag is normal between two commits.
+Nanoseconds least_notable_lag(const ConsumerDetail& detail) {
+  return detail.window / 6;
+}
+
 }  // namespace
 
 void choose_partitions(const Group& group, Consumer& consumer, const ConsumerDetail& detail) {
-  if (consumer.status == ConsumerStatus::parked) {
-    for (auto& place : consumer.places) place.shown = false;
-    return;
-  }
+  if (consumer.status == ConsumerStatus::parked) return;
   const auto now = group.asked.received;
   std::array<std::size_t, kConsumerStatuses> counts{};
   for (const auto& place : consumer.places) ++counts[static_cast<std::size_t>(place.status)];
@@ -56,6 +58,11 @@ void choose_partitions(const Group& group, Consumer& consumer, const ConsumerDet
     behind[i]->shown = true;
     behind[i]->shown_since = now;
   }
+}
+
+bool may_need_explanation(const Consumer& consumer, const LagSummary& sum, const ConsumerDetail& detail) {
+  if (consumer.status != ConsumerStatus::ok) return consumer.status != ConsumerStatus::parked;
+  return sum.seconds && sum.seconds->value >= seconds(least_notable_lag(detail));
 }
 
 }  // namespace qw::signals

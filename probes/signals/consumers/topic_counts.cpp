@@ -1,20 +1,10 @@
 #include "probes/signals/consumers/topic_counts.hpp"
 
-#include <algorithm>
-
 #include "daemon/core/model/consumers.hpp"
-#include "daemon/core/model/tuning.hpp"
 #include "probes/signals/consumers/consumer_metrics.hpp"
+#include "probes/signals/consumers/dead_letters.hpp"
 
 namespace qw::signals {
-
-bool is_for_dead_letters(const ConsumerDetail& detail, std::string_view group, std::string_view topic) {
-  const auto declares = [](const ConsumerTuning& entry) { return entry.purpose == QueueUse::dead_letters; };
-  // Most targets have no such entry, and need not match any pattern.
-  if (!detail.tuning || std::ranges::none_of(detail.tuning->consumers, declares)) return false;
-  const auto* const entry = detail.tuning->find(group, topic);
-  return entry != nullptr && declares(*entry);
-}
 
 void TopicCounts::observe(std::span<const TopicSize> sizes, const ConsumerDetail& detail) {
   for (auto& [name, topic] : topics_) topic.is_listed = false;

@@ -10,9 +10,6 @@
 
 namespace qw::signals {
 
-/// Whether `purpose: dead_letters` applies. `group` is empty for the topic itself.
-bool is_for_dead_letters(const ConsumerDetail& detail, std::string_view group, std::string_view topic);
-
 /// The series of whole topics, with or without a group: their messages, and their dead letters.
 class TopicCounts {
  public:

@@ -84,6 +84,14 @@ TEST_F(DeadLetters, AGroupWithoutMembersIsParkedAndTheTopicIsCountedOnce) {
   EXPECT_EQ(story.status(), "none") << "its expired offsets are no loss";
 }
 
+TEST_F(DeadLetters, AParkedGroupStillShowsThatTheLogHasLostMessages) {
+  declare().topic = *Pattern::compile("t");
+  intervals(2);
+  story.group("g").leave().commit("t", 0, 5000);
+  intervals(3, 0);
+  EXPECT_EQ(story.status(), "truncated");
+}
+
 TEST_F(DeadLetters, ADeclaredGroupCountsItsBacklogAndCanStillStall) {
   declare().match = *Pattern::compile("g");
   intervals(2);
