@@ -39,8 +39,8 @@ def page(start, end, name="NoLeader", cause="", first_step="Read the log. Never 
 WARNING = page(400, 510, "HostUnreachable", severity="warning", target="", host="node-1")
 
 
-def cluster(failing=(), kind="write", machine="outside", **fields):
-    attempts = [(at, at, at not in failing) for at in range(700)]
+def cluster(failing=(), kind="write", machine="outside", seconds=700, **fields):
+    attempts = [(at, at, at not in failing) for at in range(seconds)]
     return {
         "machines": list(MACHINES),
         "system": "postgres",
@@ -61,7 +61,7 @@ def verdict(notifications, failing=(), fault=None, warning=WARNING, **fields):
             "began": 0,
             "daemons_started": 0,
             "recovered": 500,
-            "ended": 700,
+            "ended": fields.get("seconds", 700),
             "machines": MACHINES,
             "plan": {"mesh": False},
             "routine": None,
@@ -185,7 +185,8 @@ class OtherScores(unittest.TestCase):
         self.assertEqual(misses(page(130, 500, "SplitBrain")), ["false page", "wrong alert"])
 
     def test_a_lasting_backlog_needs_an_alert(self):
-        self.assertEqual(misses([], OUTAGE, kind="consume"), ["no alert for a backlog"])
+        late = {"fault": {"resource": "consumer"}, "warning": [], "kind": "consume", "seconds": 1200}
+        self.assertEqual(misses([], range(100, 1100), **late), ["no alert for a backlog", "no alert"])
         stopped = page(230, 500, "ConsumerStopped", cause="The backlog grows.")
         self.assertEqual(misses(stopped, OUTAGE, {"resource": "consumer"}, warning=[], kind="consume"), [])
         self.assertEqual(misses(page(230, 500, "WritesFailing"), OUTAGE, kind="consume"), ["false page"])

@@ -49,16 +49,17 @@ class Week(unittest.TestCase):
         )
         self.assertEqual(done.returncode, 0, done.stderr + "\n".join(re.findall(r".*FAILED.*", done.stdout)))
 
-        healthy, paged = [], []
+        # A further consumer may join the latest page before it rings, so one alert can arrive twice.
+        healthy, paged = [], set()
         for at, kind, alert, labels in re.findall(r"(?m)^ *(\d+)  (page|ticket) +(\w+)(.*)", done.stdout):
             numbers = re.search(r" target=c(\d).* topic=t(\d+)", labels)
             subject = CONSUMERS[int(numbers[1]), int(numbers[2])] if numbers else labels
             if int(at) < seconds:
                 healthy.append((kind, alert, subject))
             elif kind == "page":
-                paged.append(subject)
+                paged.add((subject, alert))
         self.assertEqual([notification for notification in healthy if notification[0] == "page"], [])
-        self.assertCountEqual(paged, [CONSUMERS[number] for number in EXPECTED])
+        self.assertCountEqual([subject for subject, _ in paged], [CONSUMERS[number] for number in EXPECTED])
         return healthy
 
     def test_the_steady_consumers_are_expected_early_in_the_week(self):

@@ -16,8 +16,6 @@
   "several pages: shop": *first_pause
 38:
   "false page: bus": The write check's own stream failed for 35 s on the full disk, while the clients' stream kept working.
-41:
-  "no alert for a backlog: bus": The consumer was slow for 278 s without stopping. ConsumerSlow waits 10 minutes, and ConsumerLagging needs 10 minutes of lag.
 49:
   "page ended late: accounts": The hanging write check succeeded one probe round after the clients, and the page ended less than a second too late.
 50:

@@ -178,7 +178,7 @@ def _draw_harmful(chance, system, size):
     if resource in ("promotion", "consumer") or mode == "wiped":
         timing = "steady"
     if resource == "consumer":
-        seconds = chance.randint(180, 330)
+        seconds = chance.randint(1000, 1150)  # A consumer warns after 15 minutes.
     elif timing == "older" or chance.random() < 0.15:
         seconds = chance.randint(90, 150)
     else:
