@@ -51,6 +51,10 @@ def simulated_pages(system, name, faults):
     return set(re.findall(r"(?m)^ *\d+  page +(\w+)", simulate(";".join(lines))))
 
 
+def scenarios_in(file):
+    return re.findall(r"(?m)^\w.*", Path(ROOT, "tests/simulator", file).read_text(encoding="utf-8"))
+
+
 class Model(unittest.TestCase):
     def test_raises_the_pages_of_real_servers(self):
         for recording, faults in FAULTS.items():
@@ -59,8 +63,7 @@ class Model(unittest.TestCase):
                 self.assertEqual(simulated_pages(system, name, faults), recorded_pages(system, name))
 
     def check_scenarios(self, file, expected):
-        text = Path(ROOT, "tests/simulator", file).read_text(encoding="utf-8")
-        for scenario in re.findall(r"(?m)^\w.*", text):
+        for scenario in scenarios_in(file):
             with self.subTest(scenario):
                 timeline = simulate(scenario)
                 self.assertRegex(timeline, rf"\d  {expected} ")
@@ -75,6 +78,13 @@ class Model(unittest.TestCase):
 
     def test_past_faults_of_the_status_stay_fixed(self):
         self.check_scenarios("only_warnings.txt", "ticket")
+
+    def test_routine_work_notifies_nobody(self):
+        for scenario in scenarios_in("quiet.txt"):
+            with self.subTest(scenario):
+                timeline = simulate(scenario)
+                self.assertTrue(timeline.startswith("daemons "), timeline)
+                self.assertNotRegex(timeline, r"\d  (page|ticket|unsent) |FAILED")
 
     def test_the_views_agree_with_a_lowered_severity_and_with_one_member_down(self):
         faults = "consumer_stopped at=60 for=400; crash part=2 at=60 for=400"
