@@ -6,7 +6,7 @@ import math
 import re
 import subprocess
 import tempfile
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from pathlib import Path
 
@@ -50,9 +50,12 @@ class Alert:
     labels: str
     start: float = 0
     end: float = math.inf
+    sent_severity: str = field(default="", compare=False)
 
     @property
     def severity(self):
+        if self.sent_severity:
+            return self.sent_severity
         rules = RULES | MEMBER_RULES if "member=" in self.labels else RULES
         return rules["Quorumwatch" + self.name]["labels"]["severity"]
 
@@ -146,4 +149,9 @@ def in_simulated_time(cell, recording, slowdown, overrides=None):
         config.write_text(json.dumps({"targets": [], "rules": rule_settings(overrides or {})}), encoding="utf-8")
         file.write_text("\n".join(map(simulated, recording.split("\n"))), encoding="utf-8")
         output = replay(f"--config.file={config}", file)
-        return Replayed([alert for alert, _ in rows(output)], list(problem_rows(output)), rounds)
+        alerts = [alert for alert, _ in rows(output)]
+        # The table has no severities, and that of a cause depends on the harm.
+        if any("cause=" in alert.labels for alert in alerts):
+            sent = map(json.loads, replay(f"--config.file={config}", "--output=json", file).splitlines())
+            alerts = [replace(alert, sent_severity=row["severity"]) for alert, row in zip(alerts, sent, strict=True)]
+        return Replayed(alerts, list(problem_rows(output)), rounds)
