@@ -1,19 +1,20 @@
 # Clock skew. An offset is always an interval that contains the true value. "Proven skewed" and "cannot be proven in sync" are different
 # states, and only the first can page. The target's `clock_profile` has the warning threshold and the critical threshold.
-# Rules that start with `max without (code` are generated from verdict.toml (README.md).
+# Rules that start with `max without (code` are generated, and only Prometheus evaluates them (README.md).
 groups:
   - name: quorumwatch-clock
     rules:
       # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
       - record: quorumwatch:scraped:clock_problem
         expr: >-
-          quorumwatch_problem == 2 or quorumwatch:scraped:clock_problem
+          quorumwatch_problem{code=~"clock_skewed|member_clock_skewed|clocks_apart"} == 2
+          or quorumwatch:scraped:clock_problem
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - record: quorumwatch:scraped:clock_text
         expr: >-
-          quorumwatch_problem_info or quorumwatch:scraped:clock_text
+          quorumwatch_problem_info{code=~"clock_skewed|member_clock_skewed|clocks_apart"}
+          or ignoring (text, first_step, severity) quorumwatch:scraped:clock_text
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
-          unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
       - alert: QuorumwatchHostClockSkewed
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:clock_problem{code="clock_skewed"}) == 2

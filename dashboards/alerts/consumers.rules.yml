@@ -1,19 +1,20 @@
 # Consumer lag and its causes. The status is evaluated over a time window, so none of these alerts fires for consumers that are only idle.
 # `instance`, `node` and `pod` are dropped so that the alert is the same whichever daemon probes the target (placement: one_node).
-# Rules that start with `max without (code` are generated from verdict.toml (README.md).
+# Rules that start with `max without (code` are generated, and only Prometheus evaluates them (README.md).
 groups:
   - name: quorumwatch-consumers
     rules:
       # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
       - record: quorumwatch:scraped:consumer_problem
         expr: >-
-          quorumwatch_problem == 2 or quorumwatch:scraped:consumer_problem
+          quorumwatch_problem{code=~"consumer_stopped|consumer_hung|consumer_lag_long|retention_overtakes"} == 2
+          or quorumwatch:scraped:consumer_problem
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - record: quorumwatch:scraped:consumer_text
         expr: >-
-          quorumwatch_problem_info or quorumwatch:scraped:consumer_text
+          quorumwatch_problem_info{code=~"consumer_stopped|consumer_hung|consumer_lag_long|retention_overtakes"}
+          or ignoring (text, first_step, severity) quorumwatch:scraped:consumer_text
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
-          unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
       # A consumer that is expected to run has had a backlog, no members and no progress for 5 minutes, or for its longer `consumer_window`
       # (docs/consumers.md#the-rule). quorumwatch_consumer_status is usually "stopped".
@@ -278,13 +279,14 @@ groups:
       # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
       - record: quorumwatch:scraped:kafka_problem
         expr: >-
-          quorumwatch_problem == 2 or quorumwatch:scraped:kafka_problem
+          quorumwatch_problem{code=~"partitions_leaderless|shards_leaderless|under_min_isr"} == 2
+          or quorumwatch:scraped:kafka_problem
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - record: quorumwatch:scraped:kafka_text
         expr: >-
-          quorumwatch_problem_info or quorumwatch:scraped:kafka_text
+          quorumwatch_problem_info{code=~"partitions_leaderless|shards_leaderless|under_min_isr"}
+          or ignoring (text, first_step, severity) quorumwatch:scraped:kafka_text
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
-          unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
       - alert: QuorumwatchPartitionsLeaderless
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:kafka_problem{code=~"partitions_leaderless|shards_leaderless"}) == 2

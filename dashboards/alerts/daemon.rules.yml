@@ -1,18 +1,19 @@
 # Alerts about quorumwatch itself. A monitor that fails silently is worse than no monitor.
-# Rules that start with `max without (code` are generated from verdict.toml (README.md).
+# Rules that start with `max without (code` are generated, and only Prometheus evaluates them (README.md).
 groups:
   - name: quorumwatch-daemon
     rules:
       # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
       - record: quorumwatch:scraped:daemon_problem
         expr: >-
-          quorumwatch_problem == 2 or quorumwatch:scraped:daemon_problem
+          quorumwatch_problem{code=~"monitor_isolated|host_unreachable|host_partitioned|link_failing|link_degraded|leader_disk_fault|disk_fault|probing_blocked|probing_at_risk|target_down|target_unobserved"} == 2
+          or quorumwatch:scraped:daemon_problem
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - record: quorumwatch:scraped:daemon_text
         expr: >-
-          quorumwatch_problem_info or quorumwatch:scraped:daemon_text
+          quorumwatch_problem_info{code=~"monitor_isolated|host_unreachable|host_partitioned|link_failing|link_degraded|leader_disk_fault|disk_fault|probing_blocked|probing_at_risk|target_down|target_unobserved"}
+          or ignoring (text, first_step, severity) quorumwatch:scraped:daemon_text
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
-          unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
       - alert: QuorumwatchMonitorIsolated
         expr: max without (code) (quorumwatch:scraped:daemon_problem{code="monitor_isolated"}) == 2
@@ -169,15 +170,8 @@ groups:
           quorumwatch_cause_symptom_seconds{kind!="clock"}
           and on (cause, host, peer) quorumwatch_problem_info{severity="critical", target=""}
           or quorumwatch:folded:warning{cause=~"host_unreachable|process_unresponsive", kind=~"reachability|redundancy", member!=""}
-      # The targets in the second clause have no clients, so the alert for their host is enough.
-      - record: quorumwatch:scraped:folded_targets
-        expr: >-
-          quorumwatch:folded:warning{cause="host_unreachable", member=""} or quorumwatch:scraped:folded_targets
-          and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchTargetDown
-        expr: >-
-          max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code=~"target_down|target_unobserved"}
-          unless on (instance, system, target) quorumwatch:scraped:folded_targets{cause="host_unreachable", member="", system=~"certificates|clocks|nodes"}) == 2
+        expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code=~"target_down|target_unobserved"}) == 2
         labels:
           severity: critical
           fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}{{ if $labels.host }}target down on {{ $labels.host }}{{ else }}target down{{ end }}{{ else }}target down{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
@@ -201,10 +195,7 @@ groups:
             $labels.system $labels.target | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchTargetDown
       - alert: QuorumwatchMemberUnanswered
-        expr: >-
-          max without (code, instance, node, pod) (quorumwatch_problem{code="member_unanswered"}
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="reachability"}) == 2
-        for: 30s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="member_unanswered"}) == 2
         labels:
           severity: warning
           fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}member unanswered{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
@@ -227,13 +218,8 @@ groups:
             {{ range printf "count by (reason) (quorumwatch_cause_info{system=%q,target=%q,host=%q,cause!='clock_skewed'})"
             $labels.system $labels.target $labels.host | query | sortByLabel "reason" }}{{ .Labels.reason }} {{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberUnanswered
-      # Requests that need an unreachable member fail on the other members too.
       - alert: QuorumwatchMonitoringIncomplete
-        expr: >-
-          max without (code, instance, node, pod) (quorumwatch_problem{code="monitoring_incomplete"}
-          unless (quorumwatch_problem{reason=~"timeout|unavailable"} and on (instance, system, target) quorumwatch:folded:warning{kind="reachability"})
-          unless on (instance, system, target) quorumwatch:folded:warning{kind="visibility"}) == 2
-        for: 30s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="monitoring_incomplete"}) == 2
         labels:
           severity: warning
           fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}monitoring incomplete{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'

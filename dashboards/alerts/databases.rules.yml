@@ -1,18 +1,19 @@
 # Clusters without a single leader, and alerts specific to MySQL, Cassandra and CockroachDB.
-# Rules that start with `max without (code` are generated from verdict.toml (README.md).
+# Rules that start with `max without (code` are generated, and only Prometheus evaluates them (README.md).
 groups:
   - name: quorumwatch-databases
     rules:
       # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
       - record: quorumwatch:scraped:databases_problem
         expr: >-
-          quorumwatch_problem == 2 or quorumwatch:scraped:databases_problem
+          quorumwatch_problem{code=~"ranges_unavailable"} == 2
+          or quorumwatch:scraped:databases_problem
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - record: quorumwatch:scraped:databases_text
         expr: >-
-          quorumwatch_problem_info or quorumwatch:scraped:databases_text
+          quorumwatch_problem_info{code=~"ranges_unavailable"}
+          or ignoring (text, first_step, severity) quorumwatch:scraped:databases_text
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
-          unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
       # One alert per network partition, although both sides see it.
       - alert: QuorumwatchViewsDiffer
@@ -60,10 +61,7 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDown
 
       - alert: QuorumwatchMemberNotServing
-        expr: >-
-          max without (code, instance, node, pod) (quorumwatch_problem{code="member_not_serving"}
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
-        for: 30s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="member_not_serving"}) == 2
         labels:
           severity: warning
           fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}member not serving{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'

@@ -1,18 +1,19 @@
 # Infrastructure that clusters depend on: Pacemaker, proxies, DNS, certificates and storage paths. Alerts about one host keep `instance`.
-# Rules that start with `max without (code` are generated from verdict.toml (README.md).
+# Rules that start with `max without (code` are generated, and only Prometheus evaluates them (README.md).
 groups:
   - name: quorumwatch-infrastructure
     rules:
       # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
       - record: quorumwatch:scraped:infrastructure_problem
         expr: >-
-          quorumwatch_problem == 2 or quorumwatch:scraped:infrastructure_problem
+          quorumwatch_problem{code=~"clone_stopped|backend_down|name_missing"} == 2
+          or quorumwatch:scraped:infrastructure_problem
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - record: quorumwatch:scraped:infrastructure_text
         expr: >-
-          quorumwatch_problem_info or quorumwatch:scraped:infrastructure_text
+          quorumwatch_problem_info{code=~"clone_stopped|backend_down|name_missing"}
+          or ignoring (text, first_step, severity) quorumwatch:scraped:infrastructure_text
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
-          unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
       # The daemons may be partitioned just like the nodes. When they are not, QuorumwatchSplitBrain proves the fault.
       - record: quorumwatch:scraped:unfenced_takeover
@@ -89,10 +90,7 @@ groups:
 
       # Only a warning, because a partition with quorum keeps running.
       - alert: QuorumwatchPartitionWithoutQuorum
-        expr: >-
-          max without (code, instance, node, pod) (quorumwatch_problem{code="member_without_quorum"}
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
-        for: 30s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="member_without_quorum"}) == 2
         labels:
           severity: warning
           fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}partition without quorum{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'

@@ -2,20 +2,21 @@
 # of clean failovers when measured with a 5 s poll interval.
 # Descriptions name the daemon by its `node` or `instance` label. A daemon without these labels uses its own URL, unless that is loopback.
 # The time of an event allows for a scrape interval of 30 s.
-# Rules that start with `max without (code` are generated from verdict.toml (README.md).
+# Rules that start with `max without (code` are generated, and only Prometheus evaluates them (README.md).
 groups:
   - name: quorumwatch-leadership
     rules:
       # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
       - record: quorumwatch:scraped:leadership_problem
         expr: >-
-          quorumwatch_problem == 2 or quorumwatch:scraped:leadership_problem
+          quorumwatch_problem{code=~"split_brain|isolated_leader|identity_split|quorum_lost|failover_quorum_lost|no_leader|lock_not_held|sentinels_unreachable|sentinels_in_tilt|alarm_active|shard_alarm_active|slots_unserved|locks_unavailable"} == 2
+          or quorumwatch:scraped:leadership_problem
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - record: quorumwatch:scraped:leadership_text
         expr: >-
-          quorumwatch_problem_info or quorumwatch:scraped:leadership_text
+          quorumwatch_problem_info{code=~"split_brain|isolated_leader|identity_split|quorum_lost|failover_quorum_lost|no_leader|lock_not_held|sentinels_unreachable|sentinels_in_tilt|alarm_active|shard_alarm_active|slots_unserved|locks_unavailable"}
+          or ignoring (text, first_step, severity) quorumwatch:scraped:leadership_text
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
-          unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
       - alert: QuorumwatchSplitBrain
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code="split_brain"}) == 2
@@ -366,11 +367,7 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchEpochRegression
 
       - alert: QuorumwatchQuorumAtRisk
-        expr: >-
-          max without (code) (quorumwatch_problem{code="quorum_at_risk"}
-          unless on (instance, system, target, scope) quorumwatch:folded:warning:link
-          unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) == 2
-        for: 30s
+        expr: max without (code) (quorumwatch_problem{code="quorum_at_risk"}) == 2
         labels:
           severity: warning
           fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}quorum at risk{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'

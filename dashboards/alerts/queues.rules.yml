@@ -1,18 +1,19 @@
 # Alerts specific to queues and to event ordering. The alerts in consumers.rules.yml also apply to queues.
-# Rules that start with `max without (code` are generated from verdict.toml (README.md).
+# Rules that start with `max without (code` are generated, and only Prometheus evaluates them (README.md).
 groups:
   - name: quorumwatch-queues
     rules:
       # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
       - record: quorumwatch:scraped:queues_problem
         expr: >-
-          quorumwatch_problem == 2 or quorumwatch:scraped:queues_problem
+          quorumwatch_problem{code=~"queue_unavailable"} == 2
+          or quorumwatch:scraped:queues_problem
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - record: quorumwatch:scraped:queues_text
         expr: >-
-          quorumwatch_problem_info or quorumwatch:scraped:queues_text
+          quorumwatch_problem_info{code=~"queue_unavailable"}
+          or ignoring (text, first_step, severity) quorumwatch:scraped:queues_text
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
-          unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
       # The signal has already seen 5 deliveries.
       - alert: QuorumwatchConsumerPoisoned

@@ -1,32 +1,24 @@
 # Replication lag. Lag in seconds comes from the daemon's own history of the leader's positions. It therefore needs no remote clock, is 0
 # while nothing is written, and grows while a replica is disconnected. `instance`, `node` and `pod` are dropped so that the alert is the
 # same whichever daemon probes the target (placement: one_node).
-# Rules that start with `max without (code` are generated from verdict.toml (README.md).
+# Rules that start with `max without (code` are generated, and only Prometheus evaluates them (README.md).
 groups:
   - name: quorumwatch-replication
     rules:
       # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
       - record: quorumwatch:scraped:replication_problem
         expr: >-
-          quorumwatch_problem == 2 or quorumwatch:scraped:replication_problem
+          quorumwatch_problem{code=~"replication_lag_long|diverged_writes|commits_hang|slot_lost"} == 2
+          or quorumwatch:scraped:replication_problem
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - record: quorumwatch:scraped:replication_text
         expr: >-
-          quorumwatch_problem_info or quorumwatch:scraped:replication_text
+          quorumwatch_problem_info{code=~"replication_lag_long|diverged_writes|commits_hang|slot_lost"}
+          or ignoring (text, first_step, severity) quorumwatch:scraped:replication_text
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
-          unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
-      # A member that is cut off from its peers is reported by the next alert, which folds the reduced failure tolerance.
-      # An override that makes QuorumwatchQuorumAtRisk a page replaces "warning" in this name, so the page is not folded.
-      - record: quorumwatch:folded:warning:link
-        expr: >-
-          group without (text, first_step) (quorumwatch_problem_info{code="link_down", severity!=""})
-          and on (instance, system, target) quorumwatch_cause_info{cause="member_isolated"}
       - alert: QuorumwatchReplicationLinkDown
-        expr: >-
-          max without (code, instance, node, pod) (quorumwatch_problem{code="link_down"}
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
-        for: 30s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="link_down"}) == 2
         labels:
           severity: warning
           fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}replication link down{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
@@ -213,6 +205,8 @@ groups:
         expr: >-
           count without (host, reason) (quorumwatch_single_point_of_failure{host!=""})
           unless on (instance, system, target) quorumwatch_problem{code=~"quorum_at_risk|sentinels_unreachable"} == 2
+          unless on (instance, system, target) (quorumwatch_problem{code="quorum_at_risk"}
+          and on (instance, system, target) quorumwatch:folded:reported{kind="redundancy", member=""})
           unless on (instance, system, target) quorumwatch_redis_shard_replicas == 0
         for: 15m
         labels:

@@ -1,19 +1,20 @@
 # Network latency and packet loss. Loss is reported only when a sequential test over counted packets confirms it. A slow round trip is
 # attributed to the network, the peer or the quorumwatch host.
-# Rules that start with `max without (code` are generated from verdict.toml (README.md).
+# Rules that start with `max without (code` are generated, and only Prometheus evaluates them (README.md).
 groups:
   - name: quorumwatch-round-trip
     rules:
       # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
       - record: quorumwatch:scraped:round_trip_problem
         expr: >-
-          quorumwatch_problem == 2 or quorumwatch:scraped:round_trip_problem
+          quorumwatch_problem{code=~"heavy_packet_loss"} == 2
+          or quorumwatch:scraped:round_trip_problem
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - record: quorumwatch:scraped:round_trip_text
         expr: >-
-          quorumwatch_problem_info or quorumwatch:scraped:round_trip_text
+          quorumwatch_problem_info{code=~"heavy_packet_loss"}
+          or ignoring (text, first_step, severity) quorumwatch:scraped:round_trip_text
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
-          unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
       # quorumwatch_rtt_loss_confirmed is 1. It has no configurable threshold.
       - alert: QuorumwatchPacketLoss
@@ -34,11 +35,11 @@ groups:
             {{ range printf "topk(1, quorumwatch_problem_resolution_info{code='packet_loss',system=%q,target=%q,member=%q,method=%q,instance=%q})"
             $labels.system $labels.target $labels.member $labels.method $labels.instance | query }}{{ .Labels.text }}{{ end }}
           effects: &effects >-
-            {{ range printf `sum by (system, target) (increase(quorumwatch_leader_elections_total{cause!="planned",instance=%q}[15m])) >= 1
+            {{ range printf `sum by (system, target) (quorumwatch_leader_elections_recent{window="15m",instance=%q}) >= 1
             and on (system, target) (quorumwatch_cause_info{cause="bad_path"} and on (host) quorumwatch_member_up{system=%q,target=%q,member=%q})`
             $labels.instance $labels.system $labels.target $labels.member | query | sortByLabel "target" -}}
             {{ .Labels.system }} {{ .Labels.target }} has a member behind this path, and had
-            {{ if lt .Value 1.5 }}an election{{ else }}about {{ printf "%.0f" .Value }} elections{{ end }} in the last 15 minutes. {{ end }}
+            {{ if lt .Value 1.5 }}an election{{ else }}{{ printf "%.0f" .Value }} elections{{ end }} in the last 15 minutes. {{ end }}
           host: &host >-
             {{ range printf "topk(1, quorumwatch_member_up{system=%q,target=%q,member=%q})" $labels.system $labels.target $labels.member | query -}}
             {{ if ne .Labels.host (stripPort .Labels.member) }}{{ .Labels.host }}{{ end }}{{ end }}

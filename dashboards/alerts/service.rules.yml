@@ -1,19 +1,20 @@
 # Whether the cluster does its clients' work, and keeps its data.
 # QuorumwatchWritesFailing and QuorumwatchReadsFailing have two rules each: a page for the target, and a warning for a spare member.
-# Rules that start with `max without (code` are generated from verdict.toml (README.md).
+# Rules that start with `max without (code` are generated, and only Prometheus evaluates them (README.md).
 groups:
   - name: quorumwatch-service
     rules:
       # Rules named quorumwatch:scraped:* hold pages while scrapes are missing. Only Prometheus evaluates them (README.md).
       - record: quorumwatch:scraped:service_problem
         expr: >-
-          quorumwatch_problem == 2 or quorumwatch:scraped:service_problem
+          quorumwatch_problem{code=~"writes_failing|reads_failing|cluster_reset|member_diverged"} == 2
+          or quorumwatch:scraped:service_problem
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - record: quorumwatch:scraped:service_text
         expr: >-
-          quorumwatch_problem_info or quorumwatch:scraped:service_text
+          quorumwatch_problem_info{code=~"writes_failing|reads_failing|cluster_reset|member_diverged"}
+          or ignoring (text, first_step, severity) quorumwatch:scraped:service_text
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
-          unless ignoring (text, first_step, severity) quorumwatch_problem_info
 
       - alert: QuorumwatchWritesFailing
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="writes_failing"}) == 2
@@ -41,10 +42,7 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchWritesFailing
 
       - alert: QuorumwatchWritesFailing
-        expr: >-
-          max without (code, instance, node, pod) (quorumwatch_problem{code="member_writes_failing"}
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
-        for: 30s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="member_writes_failing"}) == 2
         labels:
           severity: warning
           fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}warnings{{ else }}writes failing{{ end }}{{ else }}{{ if $labels.target }}warnings{{ else }}outage{{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
@@ -86,10 +84,7 @@ groups:
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchReadsFailing
 
       - alert: QuorumwatchReadsFailing
-        expr: >-
-          max without (code, instance, node, pod) (quorumwatch_problem{code="member_reads_failing"}
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy"}) == 2
-        for: 30s
+        expr: max without (code, instance, node, pod) (quorumwatch_problem{code="member_reads_failing"}) == 2
         labels:
           severity: warning
           fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}warnings{{ else }}reads failing{{ end }}{{ else }}{{ if $labels.target }}warnings{{ else }}outage{{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'

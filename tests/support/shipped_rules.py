@@ -12,8 +12,10 @@ ONLY_IN_PROMETHEUS = "scrapes.rules.yml"
 
 
 def alerts():
-    """Each alerting rule, with its `file`, and with the sources of scraped series in its `expr`."""
+    """Each alerting rule, with its `file`, the sources of scraped series in its `expr`, and the verdict's hold as its `for`."""
     sources = {}
+    codes = Path(ROOT, "daemon/alerting/health/codes.cpp").read_text(encoding="utf-8")
+    holds = re.findall(r"QW_CODE\((\w+)\)[^}]*\.hold = (\d+)", codes)
 
     def source(use):
         return re.match(r"[\w:]+", sources[use[1]])[0] + "{" if use[2] else sources[use[1]]
@@ -25,7 +27,8 @@ def alerts():
         for group in yaml.load(file.read_text(encoding="utf-8"), yaml.CSafeLoader)["groups"]:
             for rule in group["rules"]:
                 if "alert" in rule:
-                    yield rule | {"expr": inlined(rule["expr"]), "file": file.name}
+                    hold = {"for": f"{time}s" for code, time in holds if rule["expr"].endswith(f'"{code}"}}) == 2')}
+                    yield rule | hold | {"expr": inlined(rule["expr"]), "file": file.name}
                 elif rule["record"].startswith(SCRAPED):
                     sources[rule["record"]] = ""
                     sources[rule["record"]] = inlined(re.split(rf"\s\S+\s{SCRAPED}", rule["expr"])[0])

@@ -27,6 +27,8 @@ constexpr Nanoseconds kSlowGroup = milliseconds(500);
 constexpr Nanoseconds kRuleLogInterval = std::chrono::minutes(5);
 /// Values and annotations that change are passed on this often; transitions at once.
 constexpr Nanoseconds kRefreshAlerts = std::chrono::seconds(1);
+/// In a mass failure, each probe round has a transition, and those within this time are passed on together.
+constexpr Nanoseconds kLeastPause = milliseconds(300);
 /// A smaller difference between wall and steady clock is slewing or noise; times of alerts stay as they are.
 constexpr Nanoseconds kStep = std::chrono::seconds(1);
 
@@ -46,14 +48,6 @@ std::size_t alerts_of(const rules::RuleEngine& engine) {
   return sum;
 }
 
-bool has_new_alert_among_few(const rules::ActiveGroup& group, std::size_t rule) {
-  const auto& states = group.alerts(rule);
-  return states && states->all().size() <= rules::AlertTexts::kFewAlerts &&
-         std::ranges::any_of(states->all(), [&](const auto& entry) {
-           return entry.alert->fired_at == group.evaluation_time();
-         });
-}
-
 }  // namespace
 
 RuleRunner::RuleRunner(Parts parts, StateStore state)
@@ -70,7 +64,10 @@ RuleRunner::RuleRunner(Parts parts, StateStore state)
       published_(parts_.clock.steady() - kRefreshAlerts) {
   pipeline_.hooks().on_due_sooner = [this] { changed_.notify_all(); };
   pipeline_.hooks().on_search_due = [this] { search_due_.notify_all(); };
-  pipeline_.hooks().on_verdict_changed = [this] { state_.want_save(); };
+  pipeline_.hooks().on_verdict_changed = [this] {
+    state_.want_save();
+    changed_.notify_all();
+  };
 }
 
 /// In whole milliseconds, as the times are to which it is added.
@@ -204,12 +201,14 @@ Task<void> RuleRunner::dispatch(async::TaskGroup& tasks) {
       apply_hand_overs();
       apply_inherited();
     }
-    if (std::exchange(publish_, false)) {
+    const auto now = parts_.clock.steady();
+    pipeline_.publish_verdict(now);
+    // The alerts of the verdict wait for no rule.
+    const auto publishes_at = engine_.transitions() == seen_ ? SteadyTime::max() : published_ + kLeastPause;
+    if (std::exchange(publish_, false) || publishes_at <= now) {
       co_await publish_alerts(true);
       continue;
     }
-    const auto now = parts_.clock.steady();
-    pipeline_.publish_verdict(now);
     const auto next = next_group();
     if (next.at <= now) {
       const bool was_slow = pipeline_.schedule().duration(next.group) >= 2 * kSlowGroup;
@@ -218,7 +217,7 @@ Task<void> RuleRunner::dispatch(async::TaskGroup& tasks) {
       continue;
     }
     working_.reset();
-    const bool going_on = co_await changed_.wait_until(next.at);
+    const bool going_on = co_await changed_.wait_until(std::min(next.at, publishes_at));
     if (!going_on) co_return;
   }
 }
@@ -298,9 +297,7 @@ Task<void> RuleRunner::evaluate(std::size_t number, std::size_t rule, const rule
   const auto size = (before + prepared.samples.size()) * kPointsOfAlert;
   throw_away(group.apply(rule, std::move(prepared)), size);
   group.set_took(rule, parts_.clock.steady() - started);
-  // In a mass failure, the rest of the group can take seconds.
-  if (has_new_alert_among_few(group, rule) && alerts_of(engine_) > rules::AlertTexts::kFewAlerts)
-    co_await publish_alerts(true);
+  if (engine_.transitions() != seen_ && alerts_of(engine_) > kAlertsOnLoop) changed_.notify_all();
 }
 
 void RuleRunner::log_problem(const rules::ActiveGroup& group, std::size_t rule, std::string_view message,
@@ -331,11 +328,10 @@ Task<void> RuleRunner::finish(std::size_t number, SteadyTime started, std::size_
   throw_away(std::move(output), size);
   co_await data_.breathe();
   const bool transitions = engine_.transitions() != seen_;
-  seen_ = engine_.transitions();
   if (transitions) pipeline_.publish_verdict(parts_.clock.steady());
   // Finding the shortest hold visits every problem.
   const auto hold = transitions || !state_.is_old(0) ? std::nullopt : engine_.shortest_pending_hold();
-  if (transitions || (hold && state_.is_old(*hold))) state_.want_save();
+  if (hold && state_.is_old(*hold)) state_.want_save();
   co_await publish_alerts(transitions);
   co_await empty_trash();
 }
@@ -388,6 +384,7 @@ Task<void> RuleRunner::publish_alerts(bool at_once) {
   const auto steady = parts_.clock.steady();
   if (!at_once && steady - published_ < kRefreshAlerts) co_return;
   published_ = steady;
+  if (at_once && std::exchange(seen_, engine_.transitions()) != engine_.transitions()) state_.want_save();
   const auto turn = co_await publishing_->acquire();
   if (!turn) co_return;
   if (at_once && parts_.on_alerts) parts_.on_alerts(engine_, false);

@@ -99,26 +99,26 @@ std::span<const Code> codes() {
     {QW_CODE(member_diverged), .alert = "QuorumwatchMemberDiverged", .impact = data, .severity = critical,
      .wait = 60, .judge = judge_by_sample, .needs_history = true, .what = "diverged_data"},
 
-    // The rules of these warnings wait another 30 s, in which a restarted daemon finds the cause that folds
-    // them. In total, 5 minutes allow for a reboot.
+    // During the hold of these warnings, a restarted daemon finds the cause that folds them. In total,
+    // 5 minutes allow for a reboot.
     {QW_CODE(member_unanswered), .alert = "QuorumwatchMemberUnanswered",
-     .wait = 270, .calm = 15, .judge = judge_by_sample, .what = "member_silent"},
+     .wait = 270, .hold = 30, .calm = 15, .judge = judge_by_sample, .what = "member_silent"},
     {QW_CODE(member_writes_failing), .alert = "QuorumwatchWritesFailing",
-     .wait = 270, .calm = 15, .judge = judge_by_sample, .needs_history = true,
+     .wait = 270, .hold = 30, .calm = 15, .judge = judge_by_sample, .needs_history = true,
      .what = "requests_fail"},
     {QW_CODE(member_reads_failing), .alert = "QuorumwatchReadsFailing",
-     .wait = 270, .calm = 15, .judge = judge_by_sample, .needs_history = true,
+     .wait = 270, .hold = 30, .calm = 15, .judge = judge_by_sample, .needs_history = true,
      .what = "requests_fail"},
     {QW_CODE(member_not_serving), .alert = "QuorumwatchMemberNotServing",
-     .wait = 270, .judge = judge_by_sample, .inferred = true, .what = "not_serving"},
+     .wait = 270, .hold = 30, .judge = judge_by_sample, .inferred = true, .what = "not_serving"},
     {QW_CODE(member_without_quorum), .alert = "QuorumwatchPartitionWithoutQuorum",
-     .wait = 270, .judge = judge_by_sample, .inferred = true, .what = "inquorate"},
+     .wait = 270, .hold = 30, .judge = judge_by_sample, .inferred = true, .what = "inquorate"},
     {QW_CODE(quorum_at_risk), .alert = "QuorumwatchQuorumAtRisk",
-     .wait = 270, .calm = 15, .judge = judge_by_sample, .what = "at_risk"},
+     .wait = 270, .hold = 30, .calm = 15, .judge = judge_by_sample, .what = "at_risk"},
     {QW_CODE(link_down), .alert = "QuorumwatchReplicationLinkDown",
-     .wait = 30, .judge = judge_by_sample, .needs_history = true, .what = "link_down"},
+     .wait = 30, .hold = 30, .judge = judge_by_sample, .needs_history = true, .what = "link_down"},
     {QW_CODE(monitoring_incomplete), .alert = "QuorumwatchMonitoringIncomplete",
-     .wait = 270, .calm = 15, .judge = judge_by_response, .needs_history = true,
+     .wait = 270, .hold = 30, .calm = 15, .judge = judge_by_response, .needs_history = true,
      .what = "incomplete"},
 
     // Replication. The wait for partitions and slots outlasts a restart.

@@ -22,32 +22,6 @@ bool shows_age(const Problem& problem) {
           code.id == ProblemCode::member_unanswered);
 }
 
-std::string without_figures(const Problem& problem) {
-  auto text = problem.text;
-  for (const auto& figure : problem.figures) {
-    if (const auto at = text.find(figure); at != std::string::npos) text.erase(at, figure.size());
-  }
-  return text;
-}
-
-const Problem* find_earlier(const Episode& episode, const Problem& problem) {
-  const auto found = std::ranges::find_if(episode.problems, [&problem](const Problem& other) {
-    return other.code == problem.code && other.labels == problem.labels;
-  });
-  return found == episode.problems.end() ? nullptr : &*found;
-}
-
-bool keeps_text(const Problem& earlier, const Problem& problem, WallTime now) {
-  constexpr double kShortest = 15, kLongest = 300;
-  const double before = earlier.held_value, size = problem.value.value_or(0);
-  const bool has_jumped = size > 2 * before || before > 2 * size;
-  const double held = seconds(now - earlier.worded);
-  return earlier.stage == problem.stage && earlier.notified.alerts == problem.notified.alerts && held >= 0 &&
-         held <
-             (has_jumped ? kShortest : std::clamp(seconds(now - problem.since) / 10, kShortest, kLongest)) &&
-         (earlier.text == problem.text || without_figures(earlier) == without_figures(problem));
-}
-
 /// The first sentence. For a missing leader, the second one is needed too, because it names the last leader.
 std::string gist_of(const Problem& problem) {
   auto end = problem.text.find(". ");
@@ -87,7 +61,8 @@ void update_headline_text(Episode& episode) {
 
 }  // namespace
 
-std::string describe_problem(const Episode& episode, const Problem& problem) {
+std::string describe_problem(const Episode& episode, const Problem& problem,
+                             std::vector<std::string>* figures) {
   auto text = shorten(problem.text, kMaxProblemText);
   // A headline stands for the other problems of its episode.
   const auto state = problem.is_headline
@@ -101,7 +76,9 @@ std::string describe_problem(const Episode& episode, const Problem& problem) {
   } else if ((problem.impact == Impact::outage || problem.code->is_measured()) && episode.longest_gap > 0) {
     text += " The problem has recurred after a short recovery.";
   } else if (shows_age(problem) && age >= 1 && state != State::healthy) {
-    text += fmt::format(" This began {} ago.", words::duration(std::floor(age)));
+    const auto figure = words::duration(std::floor(age));
+    text += fmt::format(" This began {} ago.", figure);
+    if (figures != nullptr) figures->push_back(figure);
   }
   if (state == State::unknown && problem.doubt == Doubt::remains) {
     text += " The consumer's status has changed since, but its backlog has not shrunk.";
@@ -115,30 +92,13 @@ std::string describe_problem(const Episode& episode, const Problem& problem) {
   return text;
 }
 
-void update_texts(Episodes& episodes) {
+void update_texts(Episodes& episodes, WallTime now) {
   for (auto& [key, episode] : episodes) {
     for (auto& problem : episode.problems) {
+      problem.worded = now;
       if (problem.code->shortest > 0 && problem.state == State::healthy) describe_ended_split(problem);
     }
     update_headline_text(episode);
-  }
-}
-
-void hold_figures(Episodes& episodes, const Episodes& earlier, WallTime now) {
-  for (auto& [key, episode] : episodes) {
-    const auto before = earlier.find(key);
-    for (auto& problem : episode.problems) {
-      const auto* const held = before == earlier.end() ? nullptr : find_earlier(before->second, problem);
-      if (held == nullptr || !keeps_text(*held, problem, now)) {
-        problem.worded = now;
-        problem.held_value = problem.value.value_or(0);
-        continue;
-      }
-      problem.text = held->text;
-      problem.figures = held->figures;
-      problem.worded = held->worded;
-      problem.held_value = held->held_value;
-    }
   }
 }
 

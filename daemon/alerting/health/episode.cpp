@@ -129,9 +129,11 @@ void continue_problem(Problem& known, Problem found) {
   found.since = known.since;
   found.notified = std::move(known.notified);
   found.stage = known.stage;
+  found.progress = known.progress;
+  found.pending_for = known.pending_for;
   found.is_headline = known.is_headline;
   if (known.wait_reason == WaitReason::lag && known.lasted < known.wait + kLeadOfMemberWarning) {
-    // Its rule is still pending, and fires only if the lag lasts.
+    // Its alert is still pending, and fires only if the lag lasts.
     found.hastened_wait = known.wait;
     found.stage = Stage::waiting;
     found.is_headline = false;
@@ -198,7 +200,7 @@ void add_observation(Episode& episode, Problem found, const Step& step, const Po
 }
 
 double calm_needed(const Episode& episode, const Problem& headline) {
-  // Its rule is still pending.
+  // Its alert is still pending.
   if (headline.wait_reason == WaitReason::lag) return 0;
   if (episode.stay > 0) return episode.stay;
   if (headline.code->calm == 0 && headline.unconfirmed >= kAnnouncedAfter) return kWithdrawal;

@@ -12,8 +12,6 @@
 namespace qw::health {
 namespace {
 
-/// How long a warning waits in total for the alert of its cause, or for the cluster to recover from it.
-constexpr double kWaitForCause = 330;
 /// How long a replica may catch up in total, after outages that have ended without an alert.
 constexpr double kWaitForCatchUp = 120;
 /// How long a restarted daemon may take to find a cause again.
@@ -51,12 +49,6 @@ std::span<const Problem> problems_of_cause(const Sample* symptom, const Diagnosi
   return episode->second.problems;
 }
 
-bool has_alert_of_cause(const Sample* symptom, const Code& code, const Diagnosis& diagnosis,
-                        const Policy& policy) {
-  return std::ranges::any_of(problems_of_cause(symptom, diagnosis),
-                             [&](const Problem& cause) { return is_sent_for(&cause, code, policy); });
-}
-
 bool awaits_page_of_link(const Sample* symptom, const Code& code, const Diagnosis& diagnosis,
                          const Policy& policy) {
   return code.id == ProblemCode::heavy_packet_loss &&
@@ -64,11 +56,6 @@ bool awaits_page_of_link(const Sample* symptom, const Code& code, const Diagnosi
            return cause.code->id == ProblemCode::link_failing && cause.state == State::failing &&
                   cause.wait_reason != WaitReason::overridden && policy.covers(cause, code);
          });
-}
-
-bool is_caused_by_downtime(const Sample* symptom) {
-  const auto cause = label(symptom, "cause");
-  return cause == name(causes::Kind::process_unresponsive) || cause == name(causes::Kind::host_unreachable);
 }
 
 bool is_member_down(const Sample* symptom, const Diagnosis& diagnosis) {
@@ -162,25 +149,47 @@ bool is_lag_of_isolated_member(const Problem& lag, const Episodes& own, const Di
 
 void Symptoms::update(RoundPtr series) {
   if (series == series_) return;
-  index_.reset();
+  index_.clear();
   series_ = std::move(series);
 }
 
-const std::vector<const Sample*>& Symptoms::of(const Problem& problem) {
-  static const std::vector<const Sample*> kNone;
-  if (!series_ || problem.symptom.empty()) return kNone;
-  if (!index_) {
-    index_.emplace();
-    for (const auto* sample : Survey(*series_).select(metric::kCauseSymptomSeconds)) {
-      (*index_)[{label(sample, "system"), label(sample, "target"), label(sample, "member"),
-                 label(sample, "kind")}]
-          .push_back(sample);
+Survey::Selection Symptoms::select(std::string_view metric, const TargetId& target,
+                                   std::optional<std::string_view> place) {
+  if (series_ && index_.empty()) {
+    for (const auto& sample : series_->samples) {
+      const auto family = sample.series->family->name;
+      const auto at = label(&sample, family == metric::kCauseSymptomSeconds ? "member" : "host");
+      index_.emplace(Key(family, label(&sample, "system"), label(&sample, "target"), at), &sample);
     }
   }
+  Survey::Selection out;
+  for (auto next = index_.lower_bound({metric, target.system, target.name, place.value_or("")});
+       next != index_.end(); ++next) {
+    if (next->first != Key(metric, target.system, target.name, place.value_or(std::get<3>(next->first))))
+      break;
+    out.push_back(next->second);
+  }
+  return out;
+}
+
+Survey::Selection Symptoms::of(const Problem& problem) {
+  if (problem.symptom.empty()) return {};
   // A slot's `member` is the server that has it, whereas its cause lies with its consumer.
   const auto member = problem.labels.get("slot").empty() ? problem.labels.get("member") : "";
-  const auto found = index_->find({problem.target.system, problem.target.name, member, problem.symptom});
-  return found == index_->end() ? kNone : found->second;
+  auto out = select(metric::kCauseSymptomSeconds, problem.target, member);
+  std::erase_if(out, [&problem](const Sample* sample) { return label(sample, "kind") != problem.symptom; });
+  return out;
+}
+
+bool has_alert_of_cause(const Sample* symptom, const Code& code, const Diagnosis& diagnosis,
+                        const Policy& policy) {
+  return std::ranges::any_of(problems_of_cause(symptom, diagnosis),
+                             [&](const Problem& cause) { return is_sent_for(&cause, code, policy); });
+}
+
+bool is_caused_by_downtime(const Sample* symptom) {
+  const auto cause = label(symptom, "cause");
+  return cause == name(causes::Kind::process_unresponsive) || cause == name(causes::Kind::host_unreachable);
 }
 
 std::optional<Excuse> find_excuse(const Problem& problem, const Episodes& own, const Diagnosis& diagnosis,

@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <cmath>
+
 #include "daemon/alerting/causes/cause.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/rfc3339.hpp"
@@ -32,7 +34,8 @@ std::string_view describe_wait(WaitReason reason) {
 }
 
 std::string describe_stage(const Problem& problem) {
-  if (problem.stage == Stage::reported) return "reported";
+  if (problem.is_firing()) return "reported";
+  if (problem.stage == Stage::reported) return "due, but " + describe_progress(problem);
   if (problem.stage == Stage::waiting)
     return fmt::format("waiting: it has lasted {:.0f} of {:.0f} s, {}", problem.lasted, problem.wait,
                        describe_wait(problem.wait_reason));
@@ -81,6 +84,12 @@ std::string describe_wait_origin(const Problem& problem, const Tuning* tuning) {
   if (problem.wait_reason != WaitReason::confirmation) return std::string(describe_wait(problem.wait_reason));
   if (problem.wait == problem.code->wait) return "built-in default";
   return fmt::format("built-in default of {}, adjusted by the daemon", spoken_duration(problem.code->wait));
+}
+
+std::string describe_progress(const Problem& problem) {
+  if (problem.progress == Progress::absent) return "the alert of its cause stands for it";
+  return fmt::format("the alert waits another {}, in which a cause can fold it",
+                     spoken_duration(std::ceil(problem.code->hold - problem.pending_for)));
 }
 
 std::string_view describe_hiding(HiddenBy reason) {

@@ -30,7 +30,8 @@ constexpr MetricFamily kProblemFamily{
     .name = metric::kProblem,
     .type = MetricType::gauge,
     .help =
-        "2 while the problem is reported, and 1 while it is too recent or another alert covers it. It has "
+        "2 while the alert of the problem fires, and 1 while it is too recent or another alert covers it. It "
+        "has "
         "the labels of its alert, so a cause has no system or target. A configured label named code becomes "
         "exported_code. worsened is present if the harm is worse than that of an earlier page.",
     .labels =
@@ -40,7 +41,8 @@ constexpr MetricFamily kProblemInfoFamily{
     .name = metric::kProblemInfo,
     .type = MetricType::gauge,
     .help =
-        "The texts of a problem, for annotations. severity is present while its alert is sent. The value is "
+        "The texts of a problem, for annotations. severity is present while its alert is sent. Measurements "
+        "in text are rounded down, and read \"at least\". The value is "
         "its size, such as a lag in seconds or the number of partitions, or else its age in seconds.",
     .labels =
         "code backend name status text first_step severity consumer_group topic precision scope member "
@@ -77,18 +79,9 @@ constexpr MetricFamily kConsumerInUseFamily{
         "its lost messages only raise a warning. Present only if the consumer has lost messages.",
     .labels = "consumer_group topic"};
 
-/// shorten() alone would replace the line breaks.
-std::string shorten_lines(std::string_view text) {
-  const auto lines = split(text, '\n');
-  std::string out;
-  for (const auto line : lines)
-    out += (out.empty() ? "" : "\n") + shorten(line, kMaxProblemText / lines.size());
-  return out;
-}
-
 std::vector<std::pair<const MetricFamily*, std::string>> details_of(const Problem& problem) {
   std::vector<std::pair<const MetricFamily*, std::string>> out;
-  if (problem.stage != Stage::reported || problem.code->alert.empty()) return out;
+  if (!problem.is_firing() || problem.code->alert.empty()) return out;
   if (!problem.members.empty()) out.emplace_back(&kMembersFamily, shorten(problem.members, kMaxProblemText));
   if (!problem.sides.empty()) out.emplace_back(&kSidesFamily, shorten_lines(problem.sides));
   if (will_end_without_evidence(problem)) out.emplace_back(&kResolutionFamily, kNoRecoverySeen);
@@ -104,6 +97,14 @@ Severity severity_in_gauge(const Code& code, const Policy& policy) {
 
 }  // namespace
 
+std::string shorten_lines(std::string_view text) {
+  const auto lines = split(text, '\n');
+  std::string out;
+  for (const auto line : lines)
+    out += (out.empty() ? "" : "\n") + shorten(line, kMaxProblemText / lines.size());
+  return out;
+}
+
 std::span<const MetricFamily* const> families() {
   static constexpr const MetricFamily* kFamilies[] = {
       &kHealthFamily, &kProblemFamily,    &kProblemInfoFamily,  &kMembersFamily,
@@ -112,7 +113,8 @@ std::span<const MetricFamily* const> families() {
 }
 
 RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& labels, const Episodes& episodes,
-                      const Policy& policy, const Deferrals& deferrals, SteadyTime now, WallTime wall) {
+                      Levels levels, const Policy& policy, const Deferrals& deferrals, SteadyTime now,
+                      WallTime wall) {
   auto round = std::make_shared<Round>();
   round->target = {.system = "", .name = "health of " + causes::describe(target)};
   round->number = ++rounds_;
@@ -129,21 +131,23 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
       round->samples.push_back({.series = series, .value = value});
   };
 
-  auto levels = of_alerts_;
+  auto texts = std::exchange(texts_, {});
   bool is_visible = true;
   for (const auto& [key, episode] : episodes) {
     for (const auto& problem : episode.problems) {
-      const bool is_reported = problem.stage == Stage::reported;
-      if (!is_reported && problem.state == State::healthy) continue;
+      if (problem.stage != Stage::reported && problem.state == State::healthy) continue;
       auto of_problem = problem.labels;
       if (const auto own = problem.labels.get("code"); !own.empty()) of_problem.set("exported_code", own);
       of_problem.set("code", problem.code->name);
+      auto figures = problem.figures;
+      const auto description = describe_problem(episode, problem, &figures);
+      const auto& stable = texts_[of_problem] = stabilize(description, figures, texts[of_problem], now);
       const auto details = details_of(problem);
       if (!problem.code->alert.empty()) {
         for (const auto& worsened : problem.notified.alerts) {
           auto of_alert = of_problem;
           if (!worsened.empty()) of_alert.set(kWorsenedLabel, worsened);
-          add(kProblemFamily, of_alert, is_reported ? 2 : 1);
+          add(kProblemFamily, of_alert, problem.is_firing() ? 2 : 1);
           for (const auto& [family, text] : details) {
             of_alert.set("text", text);
             add(*family, of_alert, 1);
@@ -155,10 +159,10 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
       if ((problem.metric == metric::kProbeSuccess && !problem.code->alert.empty()) ||
           (problem.code->inferred && problem.impact == Impact::blind))
         is_visible = is_visible && problem.state == State::healthy;
-      if (is_reported && !problem.code->alert.empty() && policy.covers(problem, *problem.code))
+      if (problem.is_firing() && !problem.code->alert.empty() && policy.covers(problem, *problem.code))
         of_problem.set("severity", policy.severity_label(*problem.code));
       if (!problem.precision.empty()) of_problem.set("precision", problem.precision);
-      of_problem.set("text", describe_problem(episode, problem));
+      of_problem.set("text", stable.text);
       if (const auto step = first_step_of(problem, deferrals); !step.empty() && !problem.code->alert.empty())
         of_problem.set("first_step", shorten(step, kMaxProblemText));
       const double size = problem.value.value_or(std::max(0.0, std::floor(seconds(wall - problem.since))));

@@ -29,15 +29,12 @@ std::optional<double> Policy::wait_of(const Code& code) const {
 }
 
 Progress Policy::progress_of(const Problem& problem) const {
-  const auto found = alerts.find(problem.code);
-  return found == alerts.end() || !found->second.progress ? Progress::firing
-                                                          : found->second.progress(problem);
+  return hold_of(*problem.code) > 0 ? problem.progress : Progress::firing;
 }
 
 bool Policy::covers(const Problem& problem, const Code& other) const {
-  const auto alert = alerts.find(problem.code);
-  if (!alerts.empty() && (alert == alerts.end() || !alert->second.is_prompt)) return false;
-  return is_delivered(problem.code->alert, severity_label(*problem.code), problem.labels, other);
+  return has_alert(*problem.code) &&
+         is_delivered(problem.code->alert, severity_label(*problem.code), problem.labels, other);
 }
 
 bool Policy::covers(std::string_view alert, const Labels& labels, const Code& other) const {

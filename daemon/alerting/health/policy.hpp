@@ -10,24 +10,22 @@ namespace qw::health {
 
 Severity severity_of_label(std::string_view label);
 
-/// How far the alert of a reported problem has come. It is absent while its rule folds it into another alert.
-enum class Progress : std::uint8_t { absent, pending, firing };
-
-/// What the configuration and the loaded rules mean for the verdict.
+/// What the configuration means for the verdict.
 struct Policy {
   struct Alert {
     std::string severity;
     std::optional<double> wait = std::nullopt;  ///< the `for` of an override
-    bool is_prompt = true;                      ///< the rule has no `for` of its own
-    /// Null if the rule fires as soon as the problem is reported.
-    std::function<Progress(const Problem&)> progress = nullptr;
+  };
+  struct PlainAlert {
+    std::string severity;
+    bool is_prompt = true;  ///< its `for` is at most 5 minutes
   };
   /// A missing code has no alert. If the map is empty, Prometheus is assumed to evaluate the shipped rules.
   std::map<const Code*, Alert> alerts;
   /// The highest severity of each loaded alert, including those that compare a threshold.
   std::map<std::string, Severity, std::less<>> severities;
-  /// The loaded alerts that have no problem code. `is_prompt` means a `for` of at most 5 minutes.
-  std::map<std::string, Alert, std::less<>> plain_alerts;
+  /// The loaded alerts that have no problem code.
+  std::map<std::string, PlainAlert, std::less<>> plain_alerts;
   bool keep_without_data = true;  ///< `rules.no_data`
   std::string machine;            ///< the name of the daemon's machine, for texts; empty in a replay
   /// Whether `alerting.relabel` drops an alert with these labels. May be null.
@@ -41,7 +39,9 @@ struct Policy {
   /// The highest that views may show. The problem of a disabled alert is only a warning.
   Severity severity_of(std::string_view alert) const;
   std::optional<double> wait_of(const Code& code) const;
-  /// Of a reported problem. It counts as firing if this daemon does not evaluate the rule.
+  /// The `for` of an override replaces both the wait and the hold.
+  double hold_of(const Code& code) const { return has_alert(code) && !wait_of(code) ? code.hold : 0; }
+  /// Of a reported problem, for its clock. An alert without a hold counts as firing at once.
   Progress progress_of(const Problem& problem) const;
   /// Whether the alert of `problem` is sent, and is at least as urgent as the alert of `other`.
   bool covers(const Problem& problem, const Code& other) const;

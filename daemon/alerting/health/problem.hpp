@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "daemon/alerting/health/further_subjects.hpp"
+#include "daemon/core/model/alert_table.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/problem_code.hpp"
 #include "daemon/core/model/round.hpp"
@@ -18,8 +19,6 @@ namespace qw::health {
 
 using journal::Severity;
 
-/// In ascending order of harm.
-enum class Impact : std::uint8_t { degraded, blind, outage, data };
 /// The value of the `impact` label.
 std::string_view name(Impact impact);
 
@@ -60,6 +59,7 @@ struct Code {
   Severity severity = Severity::warning;  ///< of the shipped rule
   Group group = Group::none;
   double wait = 0;         ///< seconds until it is reported, before the allowances of waits.cpp
+  double hold = 0;         ///< further seconds until its alert fires, in which a cause can fold it
   double calm = 0;         ///< seconds of recovery until it ends; if 0, separate occurrences are unrelated
   bool recurs = false;     ///< its third occurrence raises it, although it has the timers of a page
   bool is_severe = false;  ///< a warning with the timers of a page
@@ -94,7 +94,14 @@ inline constexpr Nanoseconds kLongestUnknown = std::chrono::minutes(15);
 enum class Stage : std::uint8_t {
   waiting,   ///< it has not lasted long enough for an alert
   hidden,    ///< the alert of another problem reports it
-  reported,  ///< its alert fires, unless that is disabled
+  reported,  ///< its alert fires, unless that is folded, held or disabled
+};
+
+/// How far the alert of a problem has come (folds.hpp).
+enum class Progress : std::uint8_t {
+  absent,   ///< the problem is not reported, or the alert of its cause stands for it
+  pending,  ///< within the `hold` of its code
+  firing,
 };
 
 enum class WaitReason : std::uint8_t {
@@ -146,7 +153,7 @@ struct Problem {
   std::string subject;  ///< with `code->what`, the key of the journal's condition
   /// Whole sentences that continue "redis sessions: ". describe_problem() completes them.
   std::string text;
-  /// The measurements in `text`, such as "45 seconds". A new measurement alone rarely renews the text.
+  /// The measurements in `text`, such as "45 seconds". The gauges round them (figures.hpp).
   std::vector<std::string> figures = {};
   std::string first_step;
   /// Of a split brain: one line for each side, with the facts in which they differ.
@@ -171,8 +178,8 @@ struct Problem {
   // Set by the verdict.
   /// Sentences about the members that are not healthy in the latest round, even if the problem is unknown.
   std::string members = {};
-  WallTime worded = {};                   ///< when the figures of `text` were taken
-  double held_value = 0;                  ///< `value` at that time
+  std::string host = {};                  ///< of its member, if it is reported
+  WallTime worded = {};                   ///< the time of the latest step
   Impact impact = Impact::degraded;       ///< of the code, or blind if the daemon cannot see the cluster
   Severity severity = Severity::warning;  ///< after overrides
   WallTime since;                         ///< the finder of a cause sets the start of its evidence
@@ -183,6 +190,8 @@ struct Problem {
   WaitReason wait_reason = WaitReason::confirmation;
   Stage stage = Stage::waiting;
   HiddenBy hidden_by = HiddenBy::headline;
+  Progress progress = Progress::absent;
+  double pending_for = 0;    ///< the seconds of its hold that have passed
   bool is_headline = false;  ///< it stays reported until all problems that it implies have ended
   double absent = 0;         ///< seconds since it was last observed
   /// Seconds in which the cluster has responded without evidence, since it was observed.
@@ -193,6 +202,7 @@ struct Problem {
   std::optional<double> hastened_wait = {};  ///< of the previous round, if its reason was `lag`
   Notified notified = {};
 
+  bool is_firing() const { return stage == Stage::reported && progress == Progress::firing; }
   /// Another fault explains it, so its wait is paused.
   bool is_excused() const { return hidden_by >= HiddenBy::cause; }
 };

@@ -33,7 +33,8 @@ struct Subject {
   Memory memory;
   Members members;
   ConsumerHistories consumers;
-  double since_listing = 0;  ///< seconds in which the cluster has responded since it listed the consumers
+  double since_listing = 0;     ///< seconds in which the cluster has responded since it listed the consumers
+  double recent_elections = 0;  ///< in the last 15 minutes; only counted while there are causes
   Gauges gauges;
 
   /// Whether the cluster has responded for long enough that the signals would have found a lasting fault.

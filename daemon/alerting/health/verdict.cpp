@@ -7,6 +7,7 @@
 #include "daemon/alerting/health/cause_survey.hpp"
 #include "daemon/alerting/health/description.hpp"
 #include "daemon/alerting/health/excuses.hpp"
+#include "daemon/alerting/health/folds.hpp"
 #include "daemon/alerting/health/invariants.hpp"
 #include "daemon/alerting/health/late_consumers.hpp"
 #include "daemon/alerting/health/member_states.hpp"
@@ -15,6 +16,7 @@
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/alert.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
 
 namespace qw::health {
@@ -30,12 +32,13 @@ Nanoseconds cause_interval(const Episodes& episodes) {
   return std::clamp<Nanoseconds>(std::ssize(episodes) * 5ms, 1s, 5s);
 }
 
-std::vector<std::pair<const Code*, Labels>> reported_in(const Episodes& episodes) {
-  std::vector<std::pair<const Code*, Labels>> out;
+auto reported_in(const Episodes& episodes) {
+  std::vector<std::tuple<const Code*, Labels, Progress>> out;
   for (const auto& [key, episode] : episodes) {
     for (const auto& problem : episode.problems) {
       if (problem.stage == Stage::reported && !problem.code->alert.empty())
-        out.insert(out.end(), problem.notified.alerts.size(), {problem.code, problem.labels});
+        out.insert(out.end(), problem.notified.alerts.size(),
+                   {problem.code, problem.labels, problem.progress});
     }
   }
   return out;
@@ -54,10 +57,22 @@ void follow_listing(Subject& target, const Round& round, double elapsed) {
       follow_consumers(target.consumers, round.consumers, std::exchange(target.since_listing, 0));
 }
 
-void add_members(Episodes& episodes, const Survey& survey) {
+double count_recent_elections(Survey& survey) {
+  double sum = 0;
+  for (const auto* sample : survey.select(metric::kLeaderElectionsRecent, "window", "15m"))
+    sum += sample->value;
+  return sum;
+}
+
+void add_members(Episodes& episodes, Survey& survey) {
   std::optional<MemberStates> members;
   for (auto& [key, episode] : episodes) {
     for (auto& problem : episode.problems) {
+      if (const auto member = problem.labels.get("member");
+          problem.stage == Stage::reported && !member.empty()) {
+        for (const auto* up : survey.select(metric::kMemberUp, "member", member))
+          problem.host = label(up, "host");
+      }
       if (!shows_members(*problem.code, /*are_all_healthy=*/false)) continue;
       if (!members) members = describe_members(survey);
       problem.members = shows_members(*problem.code, members->are_all_healthy) ? members->text : "";
@@ -89,6 +104,8 @@ void add_restored(Episodes& into, Episode episode, const Policy& policy) {
     same->lasted = std::max(same->lasted, problem.lasted);
     if (problem.stage == Stage::reported) same->notified = problem.notified;
     same->stage = std::max(same->stage, problem.stage);
+    same->progress = std::max(same->progress, problem.progress);
+    same->pending_for = std::max(same->pending_for, problem.pending_for);
     if (same->stage == Stage::reported) same->hidden_by = {};
     same->is_headline = same->is_headline || problem.is_headline;
   }
@@ -99,16 +116,24 @@ void add_restored(Episodes& into, Episode episode, const Policy& policy) {
 struct Verdict::Impl {
   Subject& of_causes() { return subjects[TargetId()]; }
   /// `survey` is null for the causes.
-  bool update(const TargetId& id, Step step, const Survey* survey);
+  bool update(const TargetId& id, Step step, Survey* survey);
   static void begin_watching(Subject& target, SteadyTime at);
   bool update_causes();
+  Diagnosis diagnosis(Survey* survey) {
+    return {
+        .symptoms = &symptoms, .causes = &causes, .episodes = of_causes().episodes.get(), .survey = survey};
+  }
   void update_deferral(const TargetId& id);
   void check_invariants(const TargetId& id, const Episodes& episodes, const Problem* blinding);
+  PlainAlerts plain_alerts_of(const TargetId& id) const {
+    return plain_alerts.contains(id) ? plain_alerts.at(id) : PlainAlerts();
+  }
 
   Policy policy;
   causes::Causes causes;
   bool causes_changed = false;
   Symptoms symptoms;
+  Folds folds;
   Deferrals deferrals, of_rivals;
   bool deferrals_changed = false;
   Blindness blindness;
@@ -116,7 +141,7 @@ struct Verdict::Impl {
   std::map<TargetId, LagBounds> lag_bounds;
   std::set<TargetId> unpublished;
   std::optional<std::uint64_t> alerts_version;
-  std::map<TargetId, Levels> alert_levels;
+  std::map<TargetId, PlainAlerts> plain_alerts;
   SteadyTime now, series_taken;
   WallTime wall;
   std::string broken_invariant;
@@ -131,18 +156,20 @@ void Verdict::Impl::check_invariants(const TargetId& id, const Episodes& episode
   assert(false && "an invariant of the verdict does not hold");
 }
 
-bool Verdict::Impl::update(const TargetId& id, Step step, const Survey* survey) {
+bool Verdict::Impl::update(const TargetId& id, Step step, Survey* survey) {
   auto& subject = subjects[id];
   step.now = wall;
   if (step.observed.empty() && subject.episodes->empty()) return false;
 
   auto next = std::make_shared<Episodes>(*subject.episodes);
   const auto* const blinding = step.blinding;
+  const double elapsed = step.elapsed;
   advance(*next, std::move(step), policy);
   check_invariants(id, *next, blinding);
-  update_texts(*next);
+  folds.note_causes(*next, policy, now);
+  folds.advance_alerts(*next, diagnosis(survey), policy, elapsed);
+  update_texts(*next, wall);
   if (survey != nullptr) add_members(*next, *survey);
-  hold_figures(*next, *subject.episodes, wall);
   const bool changed = reported_in(*next) != reported_in(*subject.episodes);
   subject.episodes = std::move(next);
   unpublished.insert(id);
@@ -206,6 +233,14 @@ Policy& Verdict::policy() {
 void Verdict::on_causes(causes::Causes causes) {
   impl_->causes = std::move(causes);
   impl_->causes_changed = true;
+  // The annotations name the causes, and must not wait for the target's next round.
+  for (const auto& cause : impl_->causes) {
+    for (const auto& affected : cause.affected) {
+      const auto found = impl_->subjects.find(affected.target);
+      if (found != impl_->subjects.end() && !found->second.episodes->empty())
+        impl_->unpublished.insert(affected.target);
+    }
+  }
 }
 
 void Verdict::on_symptoms(RoundPtr series) {
@@ -270,6 +305,7 @@ bool Verdict::on_round(const Round& round) {
   describe_consumer_problems(survey, target.consumers);
   if (round.success) target.clock = &clock_profile(round.facts->traits.clock_profile);
   self.blindness.observe(survey);
+  target.recent_elections = self.causes.empty() ? 0 : count_recent_elections(survey);
   target.members = self.causes.empty() && self.of_causes().episodes->empty() ? Members() : members_in(survey);
 
   step.blinding = self.blindness.judge(survey, target, self.causes, self.of_causes().episodes);
@@ -294,12 +330,8 @@ bool Verdict::on_round(const Round& round) {
     if (!out_of_service) out_of_service = hash_members_out_of_service(survey);
     return out_of_service;
   };
-  const Diagnosis diagnosis{.symptoms = &self.symptoms,
-                            .causes = &self.causes,
-                            .episodes = self.of_causes().episodes.get(),
-                            .survey = &survey};
   step.excuse_for = [&](const Problem& problem, const Episodes& own) {
-    return find_excuse(problem, own, diagnosis, self.policy);
+    return find_excuse(problem, own, self.diagnosis(&survey), self.policy);
   };
   const bool changed = self.update(round.target, std::move(step), &survey);
   const bool causes_changed = self.update_causes();
@@ -317,15 +349,15 @@ void Verdict::on_pause(Nanoseconds pause) {
   }
 }
 
-void Verdict::on_alerts(std::uint64_t version, const std::function<std::map<TargetId, Levels>()>& find) {
+void Verdict::on_alerts(std::uint64_t version, const std::function<std::map<TargetId, PlainAlerts>()>& find) {
   if (std::exchange(impl_->alerts_version, version) == version) return;
-  auto levels = find();
-  std::vector<std::pair<TargetId, Levels>> changed;
-  std::ranges::set_symmetric_difference(levels, impl_->alert_levels, std::back_inserter(changed));
-  for (const auto& [id, level] : changed) {
+  auto alerts = find();
+  std::vector<std::pair<TargetId, PlainAlerts>> changed;
+  std::ranges::set_symmetric_difference(alerts, impl_->plain_alerts, std::back_inserter(changed));
+  for (const auto& [id, of_target] : changed) {
     if (impl_->subjects.contains(id)) impl_->unpublished.insert(id);
   }
-  impl_->alert_levels = std::move(levels);
+  impl_->plain_alerts = std::move(alerts);
 }
 
 void Verdict::forget_if(const std::function<bool(const TargetId&)>& is_gone) {
@@ -343,22 +375,37 @@ void Verdict::forget_if(const std::function<bool(const TargetId&)>& is_gone) {
   if (removed > 0 && subjects.size() == 1 && subjects.erase(TargetId()) > 0) withdraw(TargetId());
 }
 
+const std::set<TargetId>& Verdict::changed() const {
+  return impl_->unpublished;
+}
+
+void Verdict::renew() {
+  for (const auto& [id, subject] : impl_->subjects) impl_->unpublished.insert(id);
+}
+
+std::vector<ProblemAlert> Verdict::alerts_of(const TargetId& target) const {
+  const auto found = impl_->subjects.find(target);
+  if (found == impl_->subjects.end()) return {};
+  return make_alerts(*found->second.episodes, {.symptoms = &impl_->symptoms,
+                                               .subjects = &impl_->subjects,
+                                               .deferrals = &impl_->deferrals,
+                                               .plain = impl_->plain_alerts_of(target)});
+}
+
 std::vector<RoundPtr> Verdict::take_series(SteadyTime now) {
   // After a pause of the daemon, the rules may run before the first round has renewed the gauges.
-  if (now - std::exchange(impl_->series_taken, now) >= kRenewGauges) {
-    for (const auto& [id, subject] : impl_->subjects) impl_->unpublished.insert(id);
-  }
+  if (now - std::exchange(impl_->series_taken, now) >= kRenewGauges) renew();
   std::vector<RoundPtr> out;
   for (const auto& id : std::exchange(impl_->unpublished, {})) {
     const auto found = impl_->subjects.find(id);
     if (found == impl_->subjects.end()) {
-      out.push_back(Gauges().make(id, std::nullopt, {}, impl_->policy, {}, now, impl_->wall));
+      out.push_back(Gauges().make(id, std::nullopt, {}, {}, impl_->policy, {}, now, impl_->wall));
       continue;
     }
     auto& subject = found->second;
     subject.published = std::max(subject.published, now);
-    subject.gauges.set_alert_levels(impl_->alert_levels.contains(id) ? impl_->alert_levels.at(id) : Levels());
-    out.push_back(subject.gauges.make(id, subject.labels, *subject.episodes, impl_->policy, impl_->deferrals,
+    out.push_back(subject.gauges.make(id, subject.labels, *subject.episodes,
+                                      impl_->plain_alerts_of(id).levels, impl_->policy, impl_->deferrals,
                                       subject.published, impl_->wall));
   }
   return out;

@@ -1,15 +1,17 @@
 #pragma once
 #include <memory>
+#include <set>
 #include <span>
 #include <vector>
 
 #include "daemon/alerting/causes/cause.hpp"
 #include "daemon/alerting/health/gauges.hpp"
 #include "daemon/alerting/health/lag_bounds.hpp"
+#include "daemon/alerting/health/problem_alerts.hpp"
 
 namespace qw::health {
 
-/// Decides which problems each target has, and which of them are reported. The rounds supply the time.
+/// Decides which problems each target has, and which alerts they raise. The rounds supply the time.
 class Verdict {
  public:
   Verdict();
@@ -25,16 +27,23 @@ class Verdict {
   void on_symptoms(RoundPtr series);
   /// The round with the lag that was known before its probe was created. Call it before on_round().
   RoundPtr continue_lag(const RoundPtr& round);
-  /// In order of time. Returns whether a problem began or ceased to be reported, or a deferral has changed.
+  /// In order of time. Returns whether an alert has advanced or ended, or a deferral has changed.
   bool on_round(const Round& round);
   /// The daemon was suspended. That time is neither failing nor healthy, and a long pause expires the
   /// problems.
   void on_pause(Nanoseconds pause);
   /// The pending and firing alerts that have no problem code. `find` is called if `version` is new.
-  void on_alerts(std::uint64_t version, const std::function<std::map<TargetId, Levels>()>& find);
+  void on_alerts(std::uint64_t version, const std::function<std::map<TargetId, PlainAlerts>()>& find);
   /// Ends the problems of the targets that are no longer probed.
   void forget_if(const std::function<bool(const TargetId&)>& is_gone);
 
+  /// The targets whose alerts or gauges may have changed since take_series(). The causes have the empty ID.
+  const std::set<TargetId>& changed() const;
+  /// Adds all known targets to changed().
+  void renew();
+  /// The alerts that fire, including those that the policy disables. If two have the same labels, the first
+  /// counts.
+  std::vector<ProblemAlert> alerts_of(const TargetId& target) const;
   /// The gauges that have changed or need renewal, as one derived round for each target and one for the
   /// causes. A round without samples withdraws its series.
   std::vector<RoundPtr> take_series(SteadyTime now);

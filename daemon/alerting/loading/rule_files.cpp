@@ -17,7 +17,7 @@
 #include "daemon/alerting/rules/fingerprint.hpp"
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/alerting/rules/scraped_series.hpp"
-#include "daemon/alerting/rules/shipped_fault.hpp"
+#include "daemon/alerting/rules/shipped_rules.hpp"
 
 namespace qw {
 namespace {
@@ -31,7 +31,7 @@ std::vector<std::string> patterns_of(const config::Config& config) {
 rules::RuleFile read_rules_for(RulesFor evaluator, std::string_view text, const std::string& file) {
   if (evaluator == RulesFor::daemon) return rules::read_rule_file(text, file);
   auto out = rules::read_rule_file_for_prometheus(text, file);
-  if (out.problems.empty()) std::ranges::for_each(out.groups, rules::remove_shipped_fault);
+  if (out.problems.empty()) std::ranges::for_each(out.groups, rules::recognize_shipped_rules);
   return out;
 }
 

@@ -3,15 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/replace.hpp>
 #include <utility>
 
 #include "config/problems.hpp"
+#include "daemon/alerting/health/problem.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/notify/notifier.hpp"
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/rules/fingerprint.hpp"
 #include "daemon/alerting/rules/scraped_series.hpp"
-#include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
@@ -64,31 +65,13 @@ void set_expression(rules::Rule& rule, std::string text) {
   rule.text = std::move(text);
 }
 
-/// Also recognises a rule for Prometheus, which reads the verdict through an earlier rule of its group.
-std::vector<const health::Code*> verdict_codes(const rules::Rule& rule,
-                                               const std::vector<rules::RulePtr>& group) {
-  if (!rule.alerting || !rule.text.contains(rules::kScrapedPrefix)) return rules::codes_of(rule);
-  rules::RuleGroup inlined;
-  std::ranges::copy_if(group, std::back_inserter(inlined.rules),
-                       [](const auto& other) { return !other->alerting; });
-  inlined.rules.push_back(std::make_shared<const rules::Rule>(rule));
-  rules::inline_scraped_series(inlined);
-  return rules::codes_of(*inlined.rules.back());
-}
-
-std::string with_replacement(std::string text, std::string_view from, std::string_view to) {
-  for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size()))
-    text.replace(at, from.size(), to);
-  return text;
-}
-
 /// A page is folded only under a page, and a warning under any alert.
 void fold_by_severity(rules::Rule& rule, std::string_view severity) {
   const bool is_page = severity == "critical";
   if (!is_page && severity != "warning" && severity != "info") return;
   const auto from = fmt::format("{}{}", metric::kFoldedPrefix, is_page ? "warning" : "critical");
   const auto to = fmt::format("{}{}", metric::kFoldedPrefix, is_page ? "critical" : "warning");
-  set_expression(rule, with_replacement(rule.text, from, to));
+  set_expression(rule, boost::replace_all_copy(rule.text, from, to));
 }
 
 /// In the rules for Prometheus, the condition of a page is in a recording rule.
@@ -102,32 +85,26 @@ void fold_conditions(const rules::Rule& alert, std::string_view severity,
   }
 }
 
-/// Lets the annotations of a merged rule find the text of either problem.
-void select_texts_of_both(rules::Rule& merged, std::string_view own_code, std::string_view other_code) {
-  const auto from = fmt::format("code='{}'", own_code);
-  const auto to = fmt::format("code=~'{}|{}'", own_code, other_code);
-  for (auto& annotation : merged.annotations) {
-    auto parsed = rules::Template::parse(with_replacement(annotation.text.text(), from, to));
-    if (parsed) annotation.text = std::move(*parsed);
-  }
-}
-
-/// The page and the warning for a cause or a stall become one rule if an override gives them the same labels.
-/// As two rules, one could resolve the alert of the other.
+/// The two levels of a cause or of a measurement become one alert if an override gives them the same labels.
+/// As two, one could resolve the alert of the other.
 void add_or_merge(std::vector<rules::RulePtr>& all, rules::RulePtr rule) {
-  const auto has_two_levels = [&all](const rules::Rule& candidate) {
-    const auto codes = verdict_codes(candidate, all);
-    return !codes.empty() && (codes.front()->group == health::Group::cause || codes.front()->is_measured());
-  };
-  if (all.empty() || all.back()->name != rule->name || !has_two_levels(*all.back()) ||
-      !has_two_levels(*rule) || rules::print_labels_of(*all.back()) != rules::print_labels_of(*rule)) {
+  if (all.empty() || all.back()->name != rule->name || all.back()->codes.empty() || rule->codes.empty() ||
+      health::code_of(rule->codes.front()).hold > 0 ||
+      rules::print_labels_of(*all.back()) != rules::print_labels_of(*rule)) {
     all.push_back(std::move(rule));
     return;
   }
+  const auto& page = *all.back();
   auto merged = std::make_shared<rules::Rule>(*rule);
-  set_expression(*merged, fmt::format("{} or {}", all.back()->text, rule->text));
-  select_texts_of_both(*merged, verdict_codes(*rule, all).front()->name,
-                       verdict_codes(*all.back(), all).front()->name);
+  merged->codes.insert(merged->codes.begin(), page.codes.begin(), page.codes.end());
+  // For Prometheus, the expression and the annotations select either problem.
+  set_expression(*merged, fmt::format("{} or {}", page.text, rule->text));
+  const auto own = health::code_of(rule->codes.front()).name;
+  const auto both = fmt::format("code=~'{}|{}'", own, health::code_of(page.codes.front()).name);
+  for (auto& annotation : merged->annotations) {
+    const auto text = boost::replace_all_copy(annotation.text.text(), fmt::format("code='{}'", own), both);
+    annotation.text = rules::Template::parse(text).value_or(annotation.text);
+  }
   all.back() = std::move(merged);
 }
 
@@ -135,7 +112,7 @@ rules::RulePtr with_override(const rules::Rule& rule, const config::RuleOverride
                              std::vector<rules::RulePtr>& earlier) {
   auto out = std::make_shared<rules::Rule>(rule);
   if (change.hold) out->hold = std::chrono::duration_cast<std::chrono::milliseconds>(*change.hold).count();
-  if (change.hold && !verdict_codes(rule, earlier).empty()) out->verdict_wait = std::exchange(out->hold, 0);
+  if (change.hold && !rule.codes.empty()) out->verdict_wait = std::exchange(out->hold, 0);
   for (const auto& [name, value] : change.labels) {
     if (name == "severity") {
       fold_by_severity(*out, value);
@@ -157,10 +134,10 @@ bool has_code_label(const config::TargetConfig& target) {
   return tuning && (has_it(*tuning) || std::ranges::any_of(tuning->consumers, has_it));
 }
 
-/// The verdict's gauges rename a user's label `code`, by which Alertmanager may route.
+/// For Prometheus: the verdict's gauges rename a user's label `code`, by which Alertmanager may route.
 void restore_code_label(rules::RuleGroup& group) {
   for (auto& rule : group.rules) {
-    if (verdict_codes(*rule, group.rules).empty()) continue;
+    if (rule->codes.empty()) continue;
     auto restored = std::make_shared<rules::Rule>(*rule);
     set_expression(
         *restored,

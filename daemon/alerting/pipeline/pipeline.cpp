@@ -5,7 +5,6 @@
 #include "daemon/alerting/pipeline/reserved_metrics.hpp"
 #include "daemon/alerting/rules/history.hpp"
 #include "daemon/alerting/rules/saved_episodes.hpp"
-#include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw {
@@ -37,9 +36,9 @@ void Pipeline::on_round(const RoundPtr& measured, SteadyTime now) {
   if (update.changed) verdict.on_causes(finder_.causes());
   if (update.series) verdict.on_symptoms(update.series);
   const bool verdict_changed = verdict.on_round(*round);
-  publish_verdict(round->finished);
   if (verdict_changed) health_ = nullptr;
-  if (verdict_changed) hurry(rules::groups_of_verdict(engine_), now);
+  publish_verdict(round->finished);
+  if (verdict_changed) hurry(engine_.groups_of({}, {std::string(metric::kProblem)}), now);
   if (verdict_changed && hooks_.on_verdict_changed) hooks_.on_verdict_changed();
 
   if (hooks_.journal_round) hooks_.journal_round(*round, verdict.problems_of(round->target));
@@ -93,7 +92,10 @@ void Pipeline::note_pause(SteadyTime now) {
 
 void Pipeline::publish_verdict(SteadyTime now) {
   note_pause(now);
-  rules::publish_verdict(engine_, *store_, now);
+  const rules::DataHealth times{.targets = {},
+                                .since = time_of(started_),
+                                .paused = std::chrono::floor<std::chrono::milliseconds>(paused_).count()};
+  engine_.publish_verdict(*store_, now, time_of(now), times);
 }
 
 void Pipeline::hurry(const std::vector<std::size_t>& groups, SteadyTime now) {
@@ -210,10 +212,10 @@ void Pipeline::take(const TargetId& target, std::optional<rules::SavedState> ale
   health_ = nullptr;
 }
 
-/// In one step, because an evaluation would take the end of the series for the end of the alerts.
+/// In one step and in this order, because the end of the problems or of the series would resolve the alerts.
 void Pipeline::let_go(const TargetId& target, SteadyTime now) {
-  remove_target(target, now);
   engine_.let_go(target, time_of(now));
+  remove_target(target, now);
 }
 
 const std::shared_ptr<const rules::DataHealth>& Pipeline::data_health() {

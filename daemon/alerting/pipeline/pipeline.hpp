@@ -14,7 +14,7 @@
 
 namespace qw {
 
-/// The path from probe rounds through the causes and the verdict to the rules. The daemon, `replay` and the
+/// The path from probe rounds to the alerts of the verdict and of the rules. The daemon, `replay` and the
 /// simulator share it, and supply the time, the peers and the delivery (README.md).
 class Pipeline {
  public:
@@ -70,7 +70,7 @@ class Pipeline {
   std::map<std::string, SteadyTime> absences(const TargetId& target, Nanoseconds max_age,
                                              const Clock& clock) const;
 
-  /// Stores the verdict's gauges. Call it before each evaluation.
+  /// Records the verdict's alerts, and stores its gauges. Call it before each evaluation.
   void publish_verdict(SteadyTime now);
   const std::shared_ptr<const rules::DataHealth>& data_health();
   rules::Millis time_of(SteadyTime time) const;

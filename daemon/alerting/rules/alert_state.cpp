@@ -173,7 +173,7 @@ Result<void> AlertStates::update(std::vector<Candidate> candidates, Millis at, s
 }
 
 void AlertStates::defer_first_steps(const DataHealth& health) {
-  // The verdict defers its own texts.
+  // The texts of the verdict are already deferred.
   if (presents_problem(*selectors_) || health::topic_of_alert(rule_->name) == health::Topic::split_brain)
     return;
   for (auto& entry : alerts_) {
@@ -302,8 +302,8 @@ void AlertStates::leave_out_unseen(std::vector<Candidate>& candidates, const Dat
 
 bool AlertStates::is_unknown(ActiveAlert& alert, DataGap& gap, Millis at, const DataHealth& health,
                              const Look& look, const Lasted& lasted) const {
-  // The verdict itself keeps a problem until there is evidence of its end. An expired alert keeps its start
-  // while the verdict confirms the problem again.
+  // A user's rule may read the verdict, which itself keeps a problem until there is evidence of its end. An
+  // expired alert keeps its start while the verdict confirms the problem again.
   if (presents_problem(*selectors_)) return alert.is_expired && is_too_new(alert, health.since, at);
   if (!asks_for_absence_) gap.update(at, lacks_data(alert, health, look));
   if (gap.is_open()) {

@@ -1,6 +1,7 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -15,6 +16,7 @@
 #include "daemon/alerting/rules/selectors.hpp"
 #include "daemon/core/model/coverage.hpp"
 #include "daemon/core/model/labels.hpp"
+#include "daemon/core/model/round.hpp"
 
 namespace qw::rules {
 
@@ -114,6 +116,11 @@ class AlertStates {
   /// two candidates with the same labels change nothing, more than `limit` alerts forget them all.
   Result<void> update(std::vector<Candidate> candidates, Millis at, std::size_t limit,
                       const DataHealth* health, const Look& look = nullptr, const Lasted& lasted = nullptr);
+
+  /// In place of update(), for an alert of the verdict: `firing` are now the alerts of the target, with their
+  /// annotations. It only records when each began and ended.
+  void record(const TargetId& target, std::map<Labels, Labels> firing, Millis at, const DataHealth& health);
+  void forget_resolved(Millis at);
 
   /// Gives the alerts about a target that has a split brain its deferral, and the others their own first
   /// step.

@@ -13,36 +13,10 @@
 namespace qw::rules {
 namespace {
 
-/// With the same file on every machine, nothing else shows which of them an alert is about.
-bool lacks_own_machine(std::string_view alert, const Labels& labels, const Labels& annotations) {
-  if (!health::is_built_in(alert) || !annotations.get("host").empty()) return false;
-  const auto host = labels.get("host");
-  if (!host.empty() && host != "localhost") return false;
-  return labels.get("system") == kHostSystem || (labels.get("target").empty() && labels.get("cause").empty());
-}
-
 /// The period of the rotation grows with the number of alerts, up to the default interval of resending.
 constexpr Millis kRotationPerAlert = 50, kLongestRotation = 60'000;
 /// A pending alert is shown, but not sent.
 constexpr Millis kPendingRotations = 5;
-
-template <class Expand>
-Labels alert_labels(const Rule& rule, const Labels& source, const Expand& expanded) {
-  std::map<std::string, std::string, std::less<>> labels;
-  for (const auto& [name, value] : source) {
-    if (name != "__name__" && !value.empty()) labels.emplace(name, value);
-  }
-  for (const auto& label : rule.labels) {
-    auto value = expanded(label.text);
-    if (value.empty()) {
-      labels.erase(label.name);
-    } else {
-      labels[label.name] = std::move(value);
-    }
-  }
-  labels["alertname"] = rule.name;
-  return Labels(std::vector<Labels::Pair>(labels.begin(), labels.end()));
-}
 
 bool same_bits(double a, double b) {
   return std::bit_cast<std::uint64_t>(a) == std::bit_cast<std::uint64_t>(b);
@@ -73,6 +47,33 @@ std::string static_annotation(std::string_view name, const Rule& rule, const Ale
 }
 
 }  // namespace
+
+Labels alert_labels(const Rule& rule, const Labels& source,
+                    const std::function<std::string(const Template&)>& expanded) {
+  std::map<std::string, std::string, std::less<>> labels;
+  for (const auto& [name, value] : source) {
+    if (name != "__name__" && !value.empty()) labels.emplace(name, value);
+  }
+  for (const auto& label : rule.labels) {
+    auto value = expanded(label.text);
+    if (value.empty()) {
+      labels.erase(label.name);
+    } else {
+      labels[label.name] = std::move(value);
+    }
+  }
+  labels["alertname"] = rule.name;
+  return Labels(std::vector<Labels::Pair>(labels.begin(), labels.end()));
+}
+
+void name_own_machine(std::string_view machine, std::string_view alert, const Labels& labels,
+                      Labels& annotations) {
+  if (machine.empty() || !health::is_built_in(alert) || !annotations.get("host").empty()) return;
+  const auto host = labels.get("host");
+  if (!host.empty() && host != "localhost") return;
+  if (labels.get("system") == kHostSystem || (labels.get("target").empty() && labels.get("cause").empty()))
+    annotations.set("host", machine);
+}
 
 /// Expands templates over one source, and runs equal queries once.
 class AlertTexts::Expander {
@@ -216,9 +217,7 @@ void AlertTexts::accept_batch() {
   for (auto& [annotations, failures] : batch_) {
     auto& candidate = candidates_[due_[done_++].candidate];
     candidate.annotations = std::move(annotations);
-    if (const auto& machine = group_->settings().machine;
-        !machine.empty() && lacks_own_machine(rule_->name, candidate.source, candidate.annotations))
-      candidate.annotations.set("host", machine);
+    name_own_machine(group_->settings().machine, rule_->name, candidate.source, candidate.annotations);
     candidate.incomplete = candidate.incomplete || failures > 0;
     failures_ += failures;
   }

@@ -1,4 +1,5 @@
 #pragma once
+#include <functional>
 #include <memory>
 #include <string>
 #include <unordered_map>
@@ -7,6 +8,14 @@
 #include "daemon/alerting/rules/rule_group.hpp"
 
 namespace qw::rules {
+
+/// The labels of the alert that a rule raises for `source`.
+Labels alert_labels(const Rule& rule, const Labels& source,
+                    const std::function<std::string(const Template&)>& expanded);
+/// Sets the annotation `host` of an alert about the daemon's own machine. With the same configuration on
+/// every machine, nothing else shows which of them it is about.
+void name_own_machine(std::string_view machine, std::string_view alert, const Labels& labels,
+                      Labels& annotations);
 
 /// Expands the templates of one alerting rule in one evaluation. The labels identify the alerts, and come
 /// first. The annotations follow in batches, and the caller may stop after any batch without losing an alert.

@@ -13,7 +13,6 @@
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/promql/printer.hpp"
 #include "daemon/alerting/rules/comparison_text.hpp"
-#include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/shown_name.hpp"
@@ -85,14 +84,14 @@ class AlertSummary {
     if (alert_ != nullptr || problem_ == nullptr) return;
     for (const auto& group : of_alert) {
       for (const auto& known : group.rules) {
-        if (std::ranges::count(codes_of(*known.rule), problem_->code) > 0)
+        if (std::ranges::count(known.rule->codes, problem_->code->id) > 0)
           std::tie(group_, known_) = std::pair(&group, &known);
       }
     }
   }
 
   std::string write() {
-    if (codes_of(rule()).empty()) {
+    if (rule().codes.empty()) {
       describe_rule(*rule().expr);
     } else if (problem_ != nullptr) {
       describe_problem();
@@ -209,7 +208,7 @@ class AlertSummary {
     const auto all = expr ? find_comparisons(*expr, *source_, *context_) : Comparisons();
     const auto* const closest = closest_comparison(all, alert_ != nullptr ? alert_->labels : Labels());
     if (closest != nullptr) describe_comparison(*closest);
-    const auto& code = *codes_of(rule()).front();
+    const auto& code = health::code_of(rule().codes.front());
     const auto& overridden = rule().verdict_wait;
     const double wait = overridden ? static_cast<double>(*overridden) / 1000 : code.wait;
     if (closest != nullptr && code.is_measured() && !closest->is_met()) {
@@ -255,29 +254,22 @@ class AlertSummary {
     clauses_.push_back(fmt::format("the {} is {} ({})", measured != nullptr ? "wait" : "threshold",
                                    spoken_duration(problem.wait),
                                    health::describe_wait_origin(problem, tuning_of(problem.target))));
-    outlook_ = outlook_of(problem, subject);
+    outlook_ = outlook_of(problem);
   }
 
-  std::string outlook_of(const health::Problem& problem, const Labels& subject) const {
+  std::string outlook_of(const health::Problem& problem) const {
     if (problem.stage == health::Stage::hidden)
       return std::string(health::describe_hiding(problem.hidden_by));
     if (problem.stage == health::Stage::waiting) {
       if (problem.state != health::State::failing) return "the alert is waiting for it to be observed again";
       return "the alert is waiting for the problem to last that long" + extra_wait();
     }
-    return "the daemon reports the problem, but " + why_unreported(subject);
-  }
-
-  /// Why the rule has no alert for a problem that the verdict reports.
-  std::string why_unreported(const Labels& subject) const {
-    const auto all = find_comparisons(*rule().expr, *source_, *context_);
-    const auto* const closest = closest_comparison(all, subject);
-    if (closest != nullptr && closest->removed_by != nullptr) return describe_removal(*closest->removed_by);
-    return "the last evaluation of its rule raised no alert for it";
+    return "the problem is due, but " + health::describe_progress(problem);
   }
 
   std::string extra_wait() const {
-    return rule().hold > 0 ? " and then another " + spoken_millis(rule().hold) : "";
+    const double hold = rule().verdict_wait ? 0 : health::code_of(rule().codes.front()).hold;
+    return hold > 0 ? " and then another " + spoken_duration(hold) : "";
   }
 
   std::string progress_of_alert() const {

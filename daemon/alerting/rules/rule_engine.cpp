@@ -11,7 +11,6 @@
 #include "daemon/alerting/rules/saved_lag.hpp"
 #include "daemon/alerting/rules/saved_problems.hpp"
 #include "daemon/alerting/rules/state_migration.hpp"
-#include "daemon/alerting/rules/verdict_link.hpp"
 
 namespace qw::rules {
 namespace {
@@ -82,7 +81,7 @@ void RuleEngine::replace(std::vector<RuleGroup> groups, const GroupSettings& set
     groups_.push_back(same != old.end() ? std::move(*same)
                                         : std::make_shared<ActiveGroup>(std::move(group), settings));
   }
-  update_policy(*this, settings);
+  update_policy();
   selectors_.clear();
   for (const auto& group : groups_) {
     auto& all = selectors_.emplace_back();
@@ -107,10 +106,12 @@ void RuleEngine::replace(std::vector<RuleGroup> groups, const GroupSettings& set
 }
 
 void RuleEngine::hand_over(Known known, Millis now) {
+  has_inherited_alerts_ = true;
   for (const auto& group : groups_) {
     for (std::size_t i = 0; i < group->size(); ++i) {
       const auto& states = group->alerts(i);
-      if (!states || !states->all().empty()) continue;
+      // The verdict may raise an alert before the saved state has been read.
+      if (!states || (!states->all().empty() && states->rule().codes.empty())) continue;
       const auto found = known.find(key_of(group->group(), states->rule()));
       if (found == known.end()) continue;
       group->restore(i, std::move(found->second));
@@ -304,6 +305,7 @@ void RuleEngine::adopt(SavedState state, const TargetId& target) {
   for (auto& rule : state.rules) keep_those_of(target, rule.alerts);
   migrate_state(state, *this, settings_);
   restore_problems(*verdict_, state);
+  has_inherited_alerts_ = true;
   for (auto& rule : state.rules) {
     if (rule.alerts.empty()) continue;
     if (const auto [group, i] = find_saved_rule(groups_, rule); group)
@@ -326,6 +328,7 @@ void RuleEngine::inherit(SavedState state) {
     });
     group->restore(i, std::move(rule.alerts));
   }
+  has_inherited_alerts_ = true;
   ++transitions_;
 }
 
@@ -369,7 +372,8 @@ std::optional<Millis> RuleEngine::shortest_pending_hold() const {
     for (const auto& [key, episode] : *episodes) {
       for (const auto& problem : episode.problems) {
         const auto wait = static_cast<Millis>(std::min(problem.wait * 1000, double{kMostDowntime}));
-        if (problem.stage == health::Stage::waiting) shortest = std::min(wait, shortest.value_or(wait));
+        if (problem.stage == health::Stage::waiting || problem.progress == health::Progress::pending)
+          shortest = std::min(wait, shortest.value_or(wait));
       }
     }
   }

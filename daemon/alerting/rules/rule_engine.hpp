@@ -10,6 +10,7 @@
 #include "daemon/alerting/rules/state_file.hpp"
 #include "daemon/core/model/alert.hpp"
 #include "daemon/core/model/round.hpp"
+#include "daemon/core/series/store.hpp"
 
 namespace qw::causes {
 struct PastEpisode;
@@ -62,9 +63,13 @@ class RuleEngine {
  public:
   RuleEngine();
 
-  /// It follows the loaded rules, and its state travels with that of the alerts (verdict_link.hpp).
+  /// Its state is saved and handed over with that of the alerts.
   health::Verdict& verdict() { return *verdict_; }
   const health::Verdict& verdict() const { return *verdict_; }
+
+  /// Records the alerts that the verdict has changed, so that view() has them, and stores its gauges. Call it
+  /// after each round, and after each change of the rules or of the state.
+  void publish_verdict(store::Store& store, SteadyTime now, Millis at, const DataHealth& health);
 
   /// They are saved with the alerts. Null: there are none.
   void set_cause_episodes(std::shared_ptr<const std::vector<causes::PastEpisode>> episodes) {
@@ -115,12 +120,17 @@ class RuleEngine {
   /// By group, rule and labels; several where rules are the same.
   using Known = std::multimap<std::tuple<std::string, std::string, std::string>, std::vector<ActiveAlert>>;
   void hand_over(Known known, Millis now);
+  void update_policy();
+  void record_alerts(const TargetId& target, Millis at, const DataHealth& health);
 
   GroupSettings settings_;
   std::shared_ptr<health::Verdict> verdict_;
   std::shared_ptr<const std::vector<causes::PastEpisode>> cause_episodes_;
   std::vector<std::shared_ptr<ActiveGroup>> groups_;
   std::vector<std::vector<RuleSelector>> selectors_;  ///< of each group
+  /// The group and the rule of each alert of the verdict.
+  std::vector<std::pair<ActiveGroup*, std::size_t>> of_verdict_;
+  bool has_inherited_alerts_ = false;  ///< the verdict may not know their targets
   /// Alerts of rules that are gone: ended, and kept as long as others that ended.
   std::vector<ActiveAlertPtr> orphans_;
   std::vector<HandedOver> handed_over_;

@@ -8,7 +8,7 @@
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/rules/fingerprint.hpp"
 #include "daemon/alerting/rules/scraped_series.hpp"
-#include "daemon/alerting/rules/shipped_fault.hpp"
+#include "daemon/alerting/rules/shipped_rules.hpp"
 #include "daemon/alerting/rules/yaml_fields.hpp"
 #include "daemon/core/base/text.hpp"
 
@@ -183,7 +183,7 @@ RuleFile read_rule_file_for_prometheus(std::string_view text, const std::string&
 RuleFile read_rule_file(std::string_view text, const std::string& file) {
   auto out = read_rule_file_for_prometheus(text, file);
   if (!out.problems.empty()) return out;
-  std::ranges::for_each(out.groups, remove_shipped_fault);
+  std::ranges::for_each(out.groups, recognize_shipped_rules);
   std::ranges::for_each(out.groups, inline_scraped_series);
   return out;
 }

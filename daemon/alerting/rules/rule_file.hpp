@@ -9,6 +9,7 @@
 #include "config/document.hpp"
 #include "daemon/alerting/promql/ast.hpp"
 #include "daemon/alerting/templates/template.hpp"
+#include "daemon/core/model/problem_code.hpp"
 
 namespace qw::rules {
 
@@ -34,7 +35,9 @@ struct Rule {
   std::vector<NamedTemplate> annotations;
   config::Place place;
   config::Place expr_place;
-  /// The `for` of an override, if the rule presents the verdict. The verdict then waits instead of the rule.
+  /// If there are any, the verdict raises this alert for them, and only Prometheus evaluates the rule.
+  std::vector<ProblemCode> codes = {};
+  /// The `for` of an override, if the rule has codes. The verdict then waits instead of the rule.
   std::optional<Millis> verdict_wait = std::nullopt;
 };
 using RulePtr = std::shared_ptr<const Rule>;

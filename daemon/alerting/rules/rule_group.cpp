@@ -155,6 +155,10 @@ std::shared_ptr<const void> ActiveGroup::apply(std::size_t rule, Prepared prepar
 bool ActiveGroup::pass_over(std::size_t rule, const promql::StoreSource& source) {
   // Only an evaluation finds that labels do not match, so each rule has one in so many cycles.
   constexpr std::size_t kEvaluatedEach = 24;
+  if (!group_.rules[rule]->codes.empty()) {
+    write_recorded_alerts(rule);
+    return true;
+  }
   auto& fared = health_[rule];
   if (!fared.at || !fared.error.empty() || (cycles_ + rule) % kEvaluatedEach == 0) return false;
   if (!written_->of_rule[rule].empty() || (states_[rule] && !states_[rule]->all().empty())) return false;
@@ -165,6 +169,25 @@ bool ActiveGroup::pass_over(std::size_t rule, const promql::StoreSource& source)
   if (!promql::is_surely_empty(*group_.rules[rule]->expr, spread_of)) return false;
   fared.at = at_;
   return true;
+}
+
+void ActiveGroup::write_recorded_alerts(std::size_t rule) {
+  health_[rule].at = at_;
+  if (states_[rule]->all().empty() && written_->of_rule[rule].empty()) return;
+  auto states = std::make_shared<AlertStates>(*states_[rule]);
+  states->forget_resolved(at_);
+  Prepared out;
+  out.samples = states->write(families_);
+  out.ended = ended_series(written_->of_rule[rule], out.samples);
+  out.states = std::move(states);
+  apply(rule, std::move(out));
+}
+
+void ActiveGroup::record_alerts(std::size_t rule, const TargetId& target, std::map<Labels, Labels> firing,
+                                Millis at, const DataHealth& health) {
+  auto states = *states_[rule];
+  states.record(target, std::move(firing), at, health);
+  states_[rule] = std::make_shared<const AlertStates>(std::move(states));
 }
 
 void ActiveGroup::restore(std::size_t rule, std::vector<ActiveAlert> alerts) {
@@ -258,6 +281,10 @@ ActiveGroup::Output ActiveGroup::finish() {
 ActiveGroup::Output ActiveGroup::evaluate(const promql::Source& base, Millis at, const DataHealth& health) {
   begin(at);
   for (std::size_t i = 0; i < size(); ++i) {
+    if (!group_.rules[i]->codes.empty()) {
+      write_recorded_alerts(i);
+      continue;
+    }
     const auto source = view(base);
     const auto result = query(*group_.rules[i], *source, query_time(), settings_.promql);
     // Rule tests compare every annotation with that of Prometheus.

@@ -75,7 +75,8 @@ class ActiveGroup {
   /// Makes it the state of the rule: cheap. Returns what it takes the place of, as letting go of that is not.
   std::shared_ptr<const void> apply(std::size_t rule, Prepared prepared);
   /// In place of prepare() and apply(), for a rule that has no result and is proved to get none
-  /// (promql/emptiness.hpp): most rules, most of the time. False: it has to be evaluated.
+  /// (promql/emptiness.hpp): most rules, most of the time. An alert of the verdict only writes its ALERTS
+  /// series. False: it has to be evaluated.
   bool pass_over(std::size_t rule, const promql::StoreSource& source);
   void set_took(std::size_t rule, Nanoseconds took) { health_[rule].took = took; }
 
@@ -95,6 +96,9 @@ class ActiveGroup {
 
   /// Null for recording rules.
   const AlertStatesPtr& alerts(std::size_t rule) const { return states_[rule]; }
+  /// As of AlertStates, for an alert of the verdict. It may be called during a cycle.
+  void record_alerts(std::size_t rule, const TargetId& target, std::map<Labels, Labels> firing, Millis at,
+                     const DataHealth& health);
   /// Takes over the alerts of an earlier version of the rule, or of an earlier run.
   void restore(std::size_t rule, std::vector<ActiveAlert> alerts);
   /// As of AlertStates, for one rule and for all.
@@ -108,6 +112,7 @@ class ActiveGroup {
   struct Written;
 
   void record(std::size_t rule, const promql::Vector& result, Prepared& into) const;
+  void write_recorded_alerts(std::size_t rule);
 
   RuleGroup group_;
   GroupSettings settings_;

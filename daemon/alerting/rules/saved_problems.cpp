@@ -51,6 +51,7 @@ ActiveAlert pack_problem(const health::Episode& episode, const health::Problem& 
                      {"since", millis(seconds(problem.since.time_since_epoch()))},
                      {"last_observed", millis(seconds(problem.last_observed.time_since_epoch()))},
                      {"lasted", millis(problem.lasted)},
+                     {"pending", problem.is_firing() ? "passed" : millis(problem.pending_for)},
                      {"failing", millis(episode.failing)},
                      {"blind", millis(episode.blind)},
                      {"longest_gap", millis(episode.longest_gap)},
@@ -120,6 +121,10 @@ health::Episode unpack_problem(const ActiveAlert& alert) {
   if (fields.get("impact") == name(health::Impact::blind)) problem.impact = health::Impact::blind;
   if (!fields.get("reported").empty()) problem.stage = health::Stage::reported;
   problem.is_headline = fields.get("reported") == "headline";
+  problem.progress =
+      parse_int64(fields.get("pending")) ? health::Progress::pending : health::Progress::firing;
+  if (problem.stage != health::Stage::reported) problem.progress = health::Progress::absent;
+  problem.pending_for = duration("pending");
   problem.lasted = duration("lasted");
   problem.unconfirmed = duration("unconfirmed");
   problem.precision = fields.get("precision");
@@ -179,6 +184,7 @@ ActiveAlert pack_problem_of(const ActiveAlert& alert, const health::Code& code, 
   problem.is_headline = alert.state == AlertState::firing;
   if (problem.is_headline) {
     problem.stage = health::Stage::reported;
+    problem.progress = health::Progress::firing;
     problem.notified = notified_by(alert);
   }
   if (code.is_measured()) {

@@ -6,7 +6,6 @@
 
 #include "daemon/alerting/rules/saved_consumers.hpp"
 #include "daemon/alerting/rules/saved_problems.hpp"
-#include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
@@ -133,7 +132,8 @@ void add_problems_of_alerts(const SavedState& state, const RuleEngine& engine, c
     for (const auto& label : rule->labels) added.set(label.name, label.text.text());
 
     // An alert does not state its code. The first round ends those that do not apply.
-    for (const auto* code : codes_of(*rule)) {
+    for (const auto id : rule->codes) {
+      const auto* const code = &health::code_of(id);
       const bool is_saved = has_problems && (!code->is_measured() || saved_codes.contains(code->name));
       if (is_saved || (is_removed && code->id != removed->successor)) continue;
       const bool may_be_removed_warning =
@@ -146,6 +146,26 @@ void add_problems_of_alerts(const SavedState& state, const RuleEngine& engine, c
         if (may_be_removed_warning && !is_page(alert)) continue_as_lag_warning(problems.alerts.back());
       }
     }
+  }
+}
+
+/// Up to 0.7.0, the rule of a warning about a member had the hold, so only its alert shows that it has
+/// passed.
+void restart_holds(const SavedState& state, SavedRule& problems) {
+  const auto key_of = [](std::string_view name, const ActiveAlert& alert) {
+    return std::tuple(name, alert.system, alert.target, alert.labels.get("member"));
+  };
+  std::set<decltype(key_of("", {}))> firing;
+  for (const auto& saved : state.rules) {
+    for (const auto& alert : saved.alerts) {
+      if (alert.state == AlertState::firing) firing.insert(key_of(saved.rule, alert));
+    }
+  }
+  for (auto& record : problems.alerts) {
+    const auto* const code = health::find_code(record.labels.get("alertname"));
+    if (code != nullptr && code->hold > 0 && record.annotations.get("pending").empty() &&
+        !record.annotations.get("reported").empty() && !firing.contains(key_of(code->alert, record)))
+      record.annotations.set("pending", "0");
   }
 }
 
@@ -180,6 +200,7 @@ void migrate_state(SavedState& state, const RuleEngine& engine, const GroupSetti
   replace_removed_codes(problems);
   for (const auto& removed : kRemovedWarnings) replace_removed_warning(removed, state, problems);
   add_problems_of_alerts(state, engine, settings, has_problems, problems);
+  restart_holds(state, problems);
   add_histories_of_pages(state, problems);
 }
 

@@ -5,12 +5,16 @@
 #include <algorithm>
 #include <array>
 #include <cstdint>
+#include <utility>
 
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/alert_table.hpp"
 
 namespace qw::faults {
 namespace {
+
+using health::FaultId;
 
 constexpr std::string_view kBuiltInPrefix = "Quorumwatch";
 
@@ -25,8 +29,8 @@ constexpr std::string_view kSymptomLabels =
     "alarm alertname cause direction impact kind method operation part reason signal state status";
 
 struct FaultKind {
+  FaultId id = FaultId::own;
   std::string_view harm = {};  ///< if empty, the words of the alert's name
-  std::string_view alerts = {};
   FaultCondition condition = FaultCondition::always;
   FaultExtent extent = FaultExtent::target;
   std::string_view summary = {};
@@ -38,71 +42,74 @@ constexpr std::string_view kSplitBrainSummary = "The cluster has a split brain, 
 constexpr std::string_view kLostDataSummary =
     "The cluster has lost data, or its members hold different data.";
 
-/// The first match counts. A pager does not ring again for an acknowledged group, so different kinds of harm
+/// A pager does not ring again for an acknowledged group, so different kinds of harm
 /// stay apart: a split brain that follows an outage must page again.
 constexpr std::array kFaultKinds{
+    FaultKind{.id = FaultId::own, .extent = FaultExtent::target_and_host},
     // Sentinel replaces an isolated primary, so for Redis that is the start of a split brain.
-    FaultKind{.harm = "split brain",
-              .alerts = "IsolatedLeader",
+    FaultKind{.id = FaultId::split_brain_of_redis,
+              .harm = "split brain",
               .condition = FaultCondition::redis,
               .summary = kSplitBrainSummary,
               .subjects = "scope"},
-    FaultKind{.harm = "split brain",
-              .alerts = "SplitBrain SplitBrainAcrossDaemons UnfencedTakeover DivergedWrites",
+    FaultKind{.id = FaultId::split_brain,
+              .harm = "split brain",
               .summary = kSplitBrainSummary,
               .subjects = "scope"},
-    FaultKind{.harm = "lost or inconsistent data",
-              .alerts = "ClusterReset ClusterIdentitySplit EpochRegression",
+    FaultKind{.id = FaultId::lost_data,
+              .harm = "lost or inconsistent data",
               .summary = kLostDataSummary,
               .subjects = "scope"},
-    FaultKind{.harm = "lost or inconsistent data", .alerts = "MemberDiverged", .summary = kLostDataSummary},
+    FaultKind{
+        .id = FaultId::diverged_member, .harm = "lost or inconsistent data", .summary = kLostDataSummary},
     // Redis serves its clients without the Sentinels' quorum, so this is not an outage.
-    FaultKind{.harm = "no failover",
-              .alerts = "QuorumLost NoFailOver",
+    FaultKind{.id = FaultId::no_failover_of_redis,
+              .harm = "no failover",
               .condition = FaultCondition::redis,
               .summary = "Redis Sentinel cannot perform a failover.",
               .subjects = "scope"},
     // Each daemon can observe a different symptom.
-    FaultKind{.harm = "outage",
-              .alerts = "QuorumLost NoLeader IsolatedLeader TargetDown WritesFailing ReadsFailing "
-                        "CommitsHang AlarmActive LocksUnavailable",
+    FaultKind{.id = FaultId::outage,
+              .harm = "outage",
               .condition = FaultCondition::whole_cluster,
               .summary = "The cluster fails to serve requests, or quorumwatch cannot probe it.",
               .subjects = ""},
-    FaultKind{.harm = "partial outage",
-              .alerts = "QuorumLost NoLeader IsolatedLeader CommitsHang SlotsUnserved RangesUnavailable "
-                        "PartitionsLeaderless PartitionsUnderMinIsr",
+    FaultKind{.id = FaultId::partial_outage,
+              .harm = "partial outage",
               .summary = "Some shards, partitions or locks of the cluster are unavailable.",
               .subjects = "scope"},
     // The members of a Kafka group leave all its topics at once, but a quiet topic gets its backlog later.
-    FaultKind{.alerts = "ConsumerStopped",
+    FaultKind{.id = FaultId::stopped_group_of_kafka,
               .condition = FaultCondition::kafka,
               .extent = FaultExtent::target_and_host,
               .subjects = "consumer_group"},
     // Replicas on different hosts share a page.
-    FaultKind{.harm = "replication lag", .alerts = "ReplicationLagLong"},
-    FaultKind{.alerts = "ReplicationLag"},
+    FaultKind{.id = FaultId::replication_lag, .harm = "replication lag"},
+    FaultKind{.id = FaultId::own_of_target},
     // A failed time server affects every cluster of a site.
-    FaultKind{.harm = "clock fault",
-              .alerts = "HostClockSkewed ClockSkewed ClocksApart ClockOutlier OwnClockOutlier ClockStepped "
-                        "ClockUnproved ClockUnsynchronised ClockNearMaxOffset WallClockJumped",
+    FaultKind{.id = FaultId::clock,
+              .harm = "clock fault",
               .extent = FaultExtent::site,
               .summary = "The clocks of some hosts are wrong or cannot be verified.",
               .subjects = ""},
-    FaultKind{.harm = "unreachable",
-              .alerts = "HostUnreachable",
+    FaultKind{.id = FaultId::unreachable,
+              .harm = "unreachable",
               .extent = FaultExtent::host,
               .severity = "warning",
               .subjects = ""},
-    FaultKind{.harm = "network fault",
-              .alerts = "HostPartitioned MonitorIsolated LinkFault",
+    FaultKind{.id = FaultId::network,
+              .harm = "network fault",
               .extent = FaultExtent::host,
               .summary = "A host is cut off from other hosts, or a network path is faulty.",
               .subjects = ""},
     // A pause of a daemon affects all its targets.
-    FaultKind{.alerts = "RoundsMissed", .extent = FaultExtent::daemons},
-    FaultKind{.harm = "heartbeat", .alerts = "Watchdog", .extent = FaultExtent::daemons, .severity = "none"},
+    FaultKind{.id = FaultId::own_of_daemons, .extent = FaultExtent::daemons},
+    FaultKind{
+        .id = FaultId::heartbeat, .harm = "heartbeat", .extent = FaultExtent::daemons, .severity = "none"},
 };
+static_assert(std::ranges::all_of(kFaultKinds, [](const FaultKind& kind) {
+  return &kind == &kFaultKinds[std::to_underlying(kind.id)];
+}));
 
 bool is_listed(std::string_view names, std::string_view name) {
   return std::ranges::count(split(names, ' '), name) > 0;
@@ -114,11 +121,12 @@ bool is_met(FaultCondition condition, const Labels& labels) {
   return condition == FaultCondition::always || labels.get("scope").empty();
 }
 
-FaultKind fault_kind_of(std::string_view stem, const Labels& labels) {
-  for (const auto& kind : kFaultKinds) {
-    if (is_listed(kind.alerts, stem) && is_met(kind.condition, labels)) return kind;
+const FaultKind& fault_kind_of(const Labels& labels) {
+  for (const auto id : health::find_alert(labels.get("alertname")).faults) {
+    const auto& kind = kFaultKinds.at(std::to_underlying(id));
+    if (is_met(kind.condition, labels)) return kind;
   }
-  return {.extent = FaultExtent::target_and_host};
+  return kFaultKinds.front();
 }
 
 /// "DnsNameMissing" becomes "dns name missing".
@@ -153,7 +161,7 @@ Fault fault_of(const Labels& labels) {
   const bool is_warning = severity == "warning" || severity == "info";
   const bool has_target = !labels.get("target").empty();
   const auto stem = is_built_in ? alert.substr(kBuiltInPrefix.size()) : std::string_view();
-  const auto kind = fault_kind_of(stem, labels);
+  const auto& kind = fault_kind_of(labels);
 
   Fault out;
   out.subject = fault_subject(kind.extent, labels, is_built_in);
@@ -179,7 +187,7 @@ FaultPart part_of_fault(const Labels& labels) {
   const auto alert = labels.get("alertname");
   // Any label of a user's rule may name its subject.
   if (!alert.starts_with(kBuiltInPrefix)) return {.subject = labels, .team = {}};
-  const auto kind = fault_kind_of(alert.substr(kBuiltInPrefix.size()), labels);
+  const auto& kind = fault_kind_of(labels);
   FaultPart out;
   for (const auto& [name, value] : labels) {
     if (value.empty()) continue;

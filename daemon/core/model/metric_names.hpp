@@ -91,6 +91,7 @@ inline constexpr std::string_view kLeaderAbsentSeconds = "quorumwatch_leader_abs
 inline constexpr std::string_view kLeaderClaim = "quorumwatch_leader_claim";
 inline constexpr std::string_view kLeaderDissentInfo = "quorumwatch_leader_dissent_info";
 inline constexpr std::string_view kLeaderElectionInfo = "quorumwatch_leader_election_info";
+inline constexpr std::string_view kLeaderElectionsRecent = "quorumwatch_leader_elections_recent";
 inline constexpr std::string_view kLeaderElectionsTotal = "quorumwatch_leader_elections_total";
 inline constexpr std::string_view kLeaderEpoch = "quorumwatch_leader_epoch";
 inline constexpr std::string_view kLeaderEpochRegressionsTotal = "quorumwatch_leader_epoch_regressions_total";

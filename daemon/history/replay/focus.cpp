@@ -7,8 +7,8 @@
 #include <set>
 #include <utility>
 
+#include "daemon/alerting/health/problem.hpp"
 #include "daemon/alerting/promql/emptiness.hpp"
-#include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "probes/target.hpp"
 
@@ -84,7 +84,7 @@ Focus::Focus(std::string_view alert, const std::vector<rules::RuleGroup>& groups
   for (auto group : groups) {
     // The verdict chooses its headline among the alerts that are loaded.
     std::erase_if(group.rules, [&](const rules::RulePtr& rule) {
-      return !needed.contains(rule.get()) && (!reads_verdict() || rules::codes_of(*rule).empty());
+      return !needed.contains(rule.get()) && (!reads_verdict() || rule->codes.empty());
     });
     for (auto& rule : group.rules) {
       auto bare = std::make_shared<rules::Rule>(*rule);
@@ -101,8 +101,8 @@ bool Focus::is_too_narrow_for(const Round& round) const {
 }
 
 void Focus::add(const rules::Rule& rule) {
-  for (const auto* code : rules::codes_of(rule))
-    judges_consumers_ = judges_consumers_ || code->metric.starts_with(metric::kConsumerPrefix);
+  for (const auto id : rule.codes)
+    judges_consumers_ = judges_consumers_ || health::code_of(id).metric.starts_with(metric::kConsumerPrefix);
   for (auto& selector : rules::selectors_of(*rule.expr)) selectors_.push_back(std::move(selector));
   for (const auto& label : rule.labels) {
     if (label.text.queries()) queries_ += label.text.text();

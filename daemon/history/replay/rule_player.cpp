@@ -48,7 +48,6 @@ void RulePlayer::restart(SteadyTime now, std::vector<TargetId> targets, std::vec
   connect_hooks();
   pipeline_->configure({groups_, settings_, std::move(targets), std::move(elsewhere)}, now);
   pipeline_->restore(std::move(saved), now);
-  pipeline_->publish_verdict(now);
   reopen_causes();
   watch_.restored(engine());
   transitions_ = engine().transitions();
@@ -91,6 +90,7 @@ void RulePlayer::play(const RoundPtr& round) {
   pipeline_->add_target(round->target);
   store_.publish(counters_.try_emplace(round->target, round->target).first->second.count(*round));
   pipeline_->on_round(round, now_);
+  if (engine().transitions() != transitions_) pass_on(pipeline_->time_of(now_));
   if (now_ - started_ >= journal::kRestoredSettle) journal_causes(cause_watch_.settle(wall_));
   run_until(now_);
 }
@@ -160,6 +160,10 @@ void RulePlayer::evaluate(std::size_t number) {
   }
   pipeline_->schedule().plan_next(number, group, at);
   write_series(group, group.finish());
+  pass_on(at);
+}
+
+void RulePlayer::pass_on(Millis at) {
   if (on_alerts_) publish_alerts(at);
   if (engine().transitions() == transitions_) return;
   transitions_ = engine().transitions();

@@ -65,6 +65,8 @@ class RulePlayer {
   void journal_round(const Round& round, const health::Problems& problems);
   void journal_causes(std::vector<journal::Event> events);
   void evaluate(std::size_t group);
+  /// Gives the alerts to the delivery and to the journal.
+  void pass_on(rules::Millis at);
   void publish_alerts(rules::Millis at);
   void write_series(const rules::ActiveGroup& group, const rules::ActiveGroup::Output& output);
 

@@ -7,6 +7,7 @@
 #include <optional>
 
 #include "daemon/core/base/byte_size.hpp"
+#include "daemon/core/model/alert_table.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/leaders.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -101,10 +102,9 @@ class CellMaker {
       if (const auto signal = signal_of(*condition))
         worsen(*signal, condition->severity, title_of(beginning_of(*condition)));
     }
-    const auto known = signal_alerts();
     for (const auto* alert : problem.alerts) {
-      if (const auto found = std::ranges::find(known, alert->name, &SignalAlert::alert); found != known.end())
-        worsen(found->signal, alert->severity, std::string(found->title));
+      if (const auto& known = health::find_alert(alert->name); known.signal)
+        worsen(*known.signal, alert->severity, std::string(known.title));
     }
   }
 
@@ -244,33 +244,6 @@ class CellMaker {
 };
 
 }  // namespace
-
-std::span<const SignalAlert> signal_alerts() {
-  using enum SignalId;
-  // clang-format off
-  static constexpr SignalAlert kAlerts[] = {
-    {"QuorumwatchElectionStorm", leader_elections, "election storm"},
-    {"QuorumwatchUnplannedElections", leader_elections, "unplanned elections"},
-    {"QuorumwatchEpochRegression", leader_elections, "epoch went back"},
-    {"QuorumwatchLeaderViewsDisagree", leader_elections, "members disagree"},
-    {"QuorumwatchLeaderStalled", leader_elections, "leader stalled"},
-    {"QuorumwatchSplitBrainAcrossDaemons", split_brain, "seen by two daemons"},
-    {"QuorumwatchLeaderWithoutLock", split_brain, "leader without its lock"},
-    {"QuorumwatchStaleLeader", split_brain, "stale leader"},
-    {"QuorumwatchMessagesLost", consumer_lag, "messages lost"},
-    {"QuorumwatchConsumerForgotten", consumer_lag, "offsets expired"},
-    {"QuorumwatchRebalanceStorm", consumer_lag, "frequent rebalances"},
-    {"QuorumwatchRoundTripSlow", member_rtt, "slower than usual"},
-    {"QuorumwatchElectionMarginLow", member_rtt, "low election margin"},
-    {"QuorumwatchHeartbeatMarginLow", member_rtt, "low heartbeat margin"},
-    {"QuorumwatchClockNearMaxOffset", clock_skew, "near the maximum"},
-    {"QuorumwatchClockStepped", clock_skew, "clock stepped"},
-    {"QuorumwatchClockUnproved", clock_skew, "not verified"},
-    {"QuorumwatchClockUnsynchronised", clock_skew, "not synchronised"},
-  };
-  // clang-format on
-  return kAlerts;
-}
 
 SignalCells signal_cells(const View& view, const Round& round, const SignalValues& values,
                          const Problem* problem, const HostSet& with_clocks) {

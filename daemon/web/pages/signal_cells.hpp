@@ -33,12 +33,4 @@ using SignalCells = std::array<SignalCell, kSignalCount>;
 SignalCells signal_cells(const View& view, const Round& round, const SignalValues& values,
                          const Problem* problem, const HostSet& with_clocks);
 
-/// A built-in alert that applies a threshold of its own to a signal. The verdict's alerts have conditions.
-struct SignalAlert {
-  std::string_view alert;
-  SignalId signal;
-  std::string_view title;
-};
-std::span<const SignalAlert> signal_alerts();
-
 }  // namespace qw::status

@@ -29,7 +29,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="QuorumwatchHostUnreachable",team="x"}', value: 1}
           - {labels: '{alertname="QuorumwatchHostUnreachable",team="y"}', value: 1}
-  - name: a partition folds symptoms, but neither damage nor another member
+  - name: a partition folds symptoms, but neither damage nor another target
     interval: 15s
     input_series:
       - {series: 'quorumwatch_problem{code="host_partitioned",cause="host_partitioned",host="h"}', values: "1x3 2x36"}
@@ -37,8 +37,7 @@ tests:
       - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="host_partitioned",host="h",reason="Host h is cut off."}', values: "1x40"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",cause="host_partitioned",host="h",kind="redundancy"}', values: "0+15x40"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",cause="host_partitioned",host="h",kind="redundancy"}', values: "0+15x40"}
-      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x38"}
-      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="other:1"}', values: "1x1 2x38"}
+      - {series: 'quorumwatch_leader_views{system="etcd",target="other"}', values: "2x40"}
       - {series: 'quorumwatch_leader_views{system="etcd",target="a"}', values: "2x40"}
       - {series: 'quorumwatch_problem{code="diverged_writes",system="etcd",target="a",member="h:1"}', values: "2x40"}
     promql_expr_test:
@@ -47,7 +46,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="QuorumwatchHostPartitioned"}', value: 1}
           - {labels: '{alertname="QuorumwatchDivergedWrites",member="h:1"}', value: 1}
-          - {labels: '{alertname="QuorumwatchReplicationLinkDown",member="other:1"}', value: 1}
+          - {labels: '{alertname="QuorumwatchLeaderViewsDisagree"}', value: 1}
   - name: a wrong clock is one alert
     interval: 15s
     input_series:
@@ -167,15 +166,15 @@ tests:
       - {series: 'quorumwatch_problem_info{code="packet_loss",system="nodes",target="mesh",member="h",direction="any",method="stamp",text="about 1% or more of the packets to h are lost (stamp).",first_step="Check whether other paths to the member also lose packets."}', values: "0.02x40"}
       - {series: 'quorumwatch_member_up{system="nodes",target="mesh",member="h",host="h"}', values: "1x40"}
       - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="bad_path",host="h",reason="The network path to h is slow."}', values: "1x40"}
-      - {series: 'quorumwatch_leader_elections_total{system="etcd",target="a",cause="unplanned"}', values: "0x10 4x70"}
-      - {series: 'quorumwatch_leader_elections_total{system="etcd",target="elsewhere",cause="unplanned"}', values: "0x10 4x70"}
+      - {series: 'quorumwatch_leader_elections_recent{system="etcd",target="a",window="15m"}', values: "0x10 4x70"}
+      - {series: 'quorumwatch_leader_elections_recent{system="etcd",target="elsewhere",window="15m"}', values: "0x10 4x70"}
     alert_rule_test:
       - alertname: QuorumwatchPacketLoss
         eval_time: 6m
         exp_alerts:
           - exp_labels: {severity: warning, system: nodes, target: mesh, member: h, direction: any, method: stamp, fault: "nodes mesh: warnings"}
             exp_annotations:
-              effects: "etcd a has a member behind this path, and had about 4 elections in the last 15 minutes. "
+              effects: "etcd a has a member behind this path, and had 4 elections in the last 15 minutes. "
               description: "nodes mesh: about 1% or more of the packets to h are lost (stamp)."
               host: ""
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchPacketLoss"

@@ -1,5 +1,5 @@
 # When a symptom is folded under its cause. Prometheus evaluates groups in any order, so the symptoms come first here, which is the worst case.
-# The daemon itself folds the alerts about lag, clock offsets and packet loss (daemon/alerting/health/excuses.cpp).
+# The verdict folds its own alerts (daemon/alerting/health/excuses.cpp and folds.cpp).
 rule_files: [../daemon.rules.yml, ../clock.rules.yml, ../leadership.rules.yml, ../replication.rules.yml, ../round_trip.rules.yml, ../consumers.rules.yml,
              ../service.rules.yml]
 evaluation_interval: 15s
@@ -10,8 +10,8 @@ tests:
     input_series:
       - {series: 'quorumwatch_problem{code="link_degraded",cause="link_fault",host="g",peer="h"}', values: "1x3 2x25 stale"}
       - {series: 'quorumwatch_problem_info{code="link_degraded",severity="warning",cause="link_fault",host="g",peer="h"}', values: "_x4 1x25 stale"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x36 stale"}
-      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x58"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x36 stale"}
+      - {series: 'quorumwatch_split_brain{kind="fenced",system="etcd",target="a"}', values: "0x1 1x58"}
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 7m
@@ -23,26 +23,12 @@ tests:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 10m30s
         exp_samples:
-          - {labels: '{alertname="QuorumwatchReplicationLinkDown",severity="warning"}', value: 1}
-  - name: a timeout in monitoring is folded under an unreachable member's cause, but a missing permission is not
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_problem{code="link_degraded",cause="link_fault",host="h"}', values: "1x3 2x26"}
-      - {series: 'quorumwatch_problem_info{code="link_degraded",severity="warning",cause="link_fault",host="h"}', values: "_x4 1x26"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="rabbitmq",target="a",member="h:1",kind="reachability",cause="link_fault",host="h"}', values: "0+15x30"}
-      - {series: 'quorumwatch_problem{code="monitoring_incomplete",system="rabbitmq",target="a",part="membership",reason="timeout"}', values: "1x17 2x12"}
-      - {series: 'quorumwatch_problem{code="monitoring_incomplete",system="rabbitmq",target="a",part="queues",reason="permission"}', values: "1x17 2x12"}
-    promql_expr_test:
-      - expr: count by (reason) (ALERTS{alertname="QuorumwatchMonitoringIncomplete", alertstate="firing"})
-        eval_time: 7m
-        exp_samples:
-          - {labels: '{reason="permission"}', value: 1}
-  # The same happens if the alert of the cause is disabled.
+          - {labels: '{alertname="QuorumwatchStaleLeader",severity="warning"}', value: 1}
   - name: a warning fires 5 minutes late if its cause raises no alert
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x58"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
+      - {series: 'quorumwatch_split_brain{kind="fenced",system="etcd",target="a"}', values: "0x1 1x58"}
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 6m
@@ -50,19 +36,19 @@ tests:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 6m15s
         exp_samples:
-          - {labels: '{alertname="QuorumwatchReplicationLinkDown",severity="warning"}', value: 1}
+          - {labels: '{alertname="QuorumwatchStaleLeader",severity="warning"}', value: 1}
   - name: a cause whose alert never leaves the pending state does not produce silence
     interval: 15s
     input_series:
       - {series: 'quorumwatch_problem{code="link_degraded",cause="link_fault",host="g",peer="h"}', values: "1x29"}
       - {series: 'quorumwatch_problem_info{code="link_degraded",cause="link_fault",host="g",peer="h"}', values: "1x29"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x58"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
+      - {series: 'quorumwatch_split_brain{kind="fenced",system="etcd",target="a"}', values: "0x1 1x58"}
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 6m45s
         exp_samples:
-          - {labels: '{alertname="QuorumwatchReplicationLinkDown",severity="warning"}', value: 1}
+          - {labels: '{alertname="QuorumwatchStaleLeader",severity="warning"}', value: 1}
   - name: the alert of another cause folds nothing
     interval: 15s
     input_series:
@@ -70,39 +56,39 @@ tests:
       - {series: 'quorumwatch_problem_info{code="link_failing",severity="critical",cause="link_fault",host="g",peer="i"}', values: "_x2 1x38"}
       - {series: 'quorumwatch_problem{code="leader_disk_fault",cause="disk_fault",host="g"}', values: "1x1 2x38"}
       - {series: 'quorumwatch_problem_info{code="leader_disk_fault",severity="critical",cause="disk_fault",host="g"}', values: "_x2 1x38"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x58"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
+      - {series: 'quorumwatch_split_brain{kind="fenced",system="etcd",target="a"}', values: "0x1 1x58"}
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 6m45s
         exp_samples:
           - {labels: '{alertname="QuorumwatchLinkFault",severity="warning"}', value: 1}
           - {labels: '{alertname="QuorumwatchDiskFault",severity="critical"}', value: 1}
-          - {labels: '{alertname="QuorumwatchReplicationLinkDown",severity="warning"}', value: 1}
-  - name: a cause folds only its own kind of symptom, on its own members and daemon
+          - {labels: '{alertname="QuorumwatchStaleLeader",severity="warning"}', value: 1}
+  - name: a cause folds only its own kind of symptom, on its own targets and daemon
     interval: 15s
     input_series:
       - {series: 'quorumwatch_problem{code="link_degraded",cause="link_fault",host="g",peer="h",instance="1"}', values: "1x3 2x36"}
       - {series: 'quorumwatch_problem_info{code="link_degraded",severity="warning",cause="link_fault",host="g",peer="h",instance="1"}', values: "_x4 1x36"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",instance="1",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
-      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1",instance="2"}', values: "1x1 2x38"}
-      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="i:1",instance="1"}', values: "1x1 2x38"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",instance="1",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "0+15x40"}
+      - {series: 'quorumwatch_split_brain{kind="fenced",system="etcd",target="a",instance="2"}', values: "0x1 1x38"}
+      - {series: 'quorumwatch_split_brain{kind="fenced",system="etcd",target="b",instance="1"}', values: "0x1 1x38"}
       - {series: 'quorumwatch_clock_steps_total{system="etcd",target="a",member="h:1",instance="1"}', values: "0 1x40"}
     promql_expr_test:
-      - expr: count by (alertname, member) (ALERTS{alertstate="firing"})
+      - expr: count by (alertname, target) (ALERTS{alertstate="firing"})
         eval_time: 2m
         exp_samples:
           - {labels: '{alertname="QuorumwatchLinkFault"}', value: 1}
-          - {labels: '{alertname="QuorumwatchReplicationLinkDown",member="h:1"}', value: 1}
-          - {labels: '{alertname="QuorumwatchReplicationLinkDown",member="i:1"}', value: 1}
-          - {labels: '{alertname="QuorumwatchClockStepped",member="h:1"}', value: 1}
+          - {labels: '{alertname="QuorumwatchStaleLeader",target="a"}', value: 1}
+          - {labels: '{alertname="QuorumwatchStaleLeader",target="b"}', value: 1}
+          - {labels: '{alertname="QuorumwatchClockStepped",target="a"}', value: 1}
   - name: symptoms wait for the 5 minutes of QuorumwatchHostUnreachable
     interval: 15s
     input_series:
       - {series: 'quorumwatch_problem{code="host_unreachable",cause="host_unreachable",host="h"}', values: "_ 1x19 2x20"}
       - {series: 'quorumwatch_problem_info{code="host_unreachable",severity="warning",cause="host_unreachable",host="h"}', values: "_x21 1x20"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="host_unreachable",host="h"}', values: "_ 0+15x40"}
-      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x1 2x58"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",kind="redundancy",cause="host_unreachable",host="h"}', values: "_ 0+15x40"}
+      - {series: 'quorumwatch_split_brain{kind="fenced",system="etcd",target="a"}', values: "0x1 1x58"}
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 30s
@@ -125,16 +111,16 @@ tests:
   - name: a stopped process is reported by QuorumwatchMemberUnanswered alone
     interval: 15s
     input_series:
-      - {series: 'quorumwatch_problem{code="member_unanswered",system="etcd",target="a",member="h:1",host="h"}', values: "_x20 1x17 2x22"}
-      - {series: 'quorumwatch_problem_info{code="member_unanswered",severity="warning",system="etcd",target="a",member="h:1",host="h"}', values: "_x38 1x22"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="process_unresponsive",host="h"}', values: "_x21 0+15x40"}
-      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "_x20 1x1 2x38"}
+      - {series: 'quorumwatch_problem{code="member_unanswered",system="etcd",target="a",member="h:1",host="h"}', values: "_x20 1x19 2x20"}
+      - {series: 'quorumwatch_problem_info{code="member_unanswered",severity="warning",system="etcd",target="a",member="h:1",host="h"}', values: "_x40 1x20"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",kind="redundancy",cause="process_unresponsive",host="h"}', values: "_x21 0+15x40"}
+      - {series: 'quorumwatch_split_brain{kind="fenced",system="etcd",target="a"}', values: "_x20 0x1 1x38"}
     promql_expr_test:
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
         eval_time: 9m45s
         exp_samples: []
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
-        eval_time: 10m
+        eval_time: 10m15s
         exp_samples:
           - {labels: '{alertname="QuorumwatchMemberUnanswered",severity="warning"}', value: 1}
       - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
@@ -199,22 +185,6 @@ tests:
         exp_samples:
           - {labels: '{member="g:1"}', value: 1}
           - {labels: '{member="h:1"}', value: 1}
-  - name: an isolated member raises one warning, for as long as that warning is sent
-    interval: 15s
-    input_series:
-      - {series: 'quorumwatch_cause_info{system="etcd",target="a",cause="member_isolated",host="h"}', values: "1x40"}
-      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "2x28 stale"}
-      - {series: 'quorumwatch_problem_info{code="link_down",severity="warning",system="etcd",target="a",member="h:1"}', values: "1x28 stale"}
-      - {series: 'quorumwatch_problem{code="quorum_at_risk",system="etcd",target="a"}', values: "1x17 2x22"}
-    promql_expr_test:
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
-        eval_time: 7m
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchReplicationLinkDown"}', value: 1}
-      - expr: count by (alertname) (ALERTS{alertstate="firing"})
-        eval_time: 9m
-        exp_samples:
-          - {labels: '{alertname="QuorumwatchQuorumAtRisk"}', value: 1}
   - name: a lost replication link carries its cause
     interval: 15s
     input_series:
@@ -244,17 +214,11 @@ tests:
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",kind="redundancy",cause="host_unreachable",host="h"}', values: "0+15x80"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="redundancy",cause="host_unreachable",host="h"}', values: "0+15x80"}
       - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="h:1",kind="reachability",cause="host_unreachable",host="h"}', values: "0+15x80"}
-      - {series: 'quorumwatch_cause_symptom_seconds{system="certificates",target="c",kind="redundancy",cause="host_unreachable",host="h"}', values: "0+15x80"}
       - {series: 'quorumwatch_rtt_method_degraded{system="etcd",target="a",member="h:1"}', values: "1x80"}
       - {series: 'quorumwatch_placement_silent_peers{system="etcd",target="a"}', values: "1x80"}
       - {series: 'quorumwatch_mysql_semi_sync_active{system="etcd",target="a",member="g:1"}', values: "0x80"}
       - {series: 'quorumwatch_tcp_retransmits_total{peer="h"}', values: "0+15x80"}
       - {series: 'quorumwatch_tcp_segments_sent_total{peer="h"}', values: "0+15x80"}
-      - {series: 'quorumwatch_problem{code="link_down",system="etcd",target="a",member="h:1"}', values: "1x3 2x80"}
-      - {series: 'quorumwatch_problem{code="member_unanswered",system="etcd",target="a",member="h:1"}', values: "1x3 2x80"}
-      - {series: 'quorumwatch_problem{code="quorum_at_risk",system="etcd",target="a"}', values: "1x3 2x80"}
-      - {series: 'quorumwatch_problem{code="monitoring_incomplete",reason="unavailable",system="etcd",target="a"}', values: "1x3 2x80"}
-      - {series: 'quorumwatch_problem{code="target_unobserved",system="certificates",target="c"}', values: "1x3 2x80"}
       - {series: 'quorumwatch_problem{code="target_down",system="etcd",target="a"}', values: "1x3 2x80"}
     promql_expr_test:
       - expr: count by (alertname, host, target) (max_over_time(ALERTS{alertstate="firing"}[20m]))

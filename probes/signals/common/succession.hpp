@@ -24,7 +24,7 @@ inline constexpr MetricFamily kElections{
     "Leader elections since the process started, by cause, counted from epoch changes. cause=\"failed\" "
     "counts epochs in which no leader was observed.",
     "cause scope"};
-inline constexpr MetricFamily kRecent{"quorumwatch_leader_elections_recent", MetricType::gauge,
+inline constexpr MetricFamily kRecent{metric::kLeaderElectionsRecent, MetricType::gauge,
                                       "Elections that produced a leader within the window.", "window scope"};
 inline constexpr MetricFamily kAbsent{
     metric::kLeaderAbsentSeconds, MetricType::gauge,

@@ -6,8 +6,8 @@
 #include <sstream>
 #include <stdexcept>
 
+#include "daemon/alerting/health/verdict.hpp"
 #include "daemon/alerting/rules/history.hpp"
-#include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 
@@ -46,8 +46,8 @@ void OnCall::separate_failovers() {
 void OnCall::hear(const RoundPtr& round) {
   store_.publish(round);
   engine_.verdict().on_round(*round);
-  rules::publish_verdict(engine_, store_, round->finished);
   const auto at = std::chrono::floor<std::chrono::milliseconds>(round->finished.time_since_epoch()).count();
+  engine_.publish_verdict(store_, round->finished, at, {});
   rules::DataHealth health;
   health.targets = {
       {.system = round->target.system, .target = round->target.name, .coverage = Coverage::of(*round)}};
@@ -58,7 +58,9 @@ void OnCall::hear(const RoundPtr& round) {
   for (const auto& problem : engine_.verdict().problems()) {
     if (problem.code->shortest > 0 && problem.state == qw::health::State::healthy)
       ended_splits.emplace(problem.code->alert);
-    if (problem.stage != qw::health::Stage::waiting || problem.state != qw::health::State::failing) continue;
+    const bool is_pending =
+        problem.stage == qw::health::Stage::waiting || problem.progress == qw::health::Progress::pending;
+    if (!is_pending || problem.state != qw::health::State::failing) continue;
     active_.emplace(problem.code->alert);
     raised_.emplace(problem.code->alert);
   }
@@ -68,10 +70,7 @@ void OnCall::hear(const RoundPtr& round) {
     for (std::size_t rule = 0; rule < group.size(); ++rule) {
       const auto& states = group.alerts(rule);
       if (!states || states->state() == rules::AlertState::inactive) continue;
-      // It stays pending for two minutes after the member is back, which is less than its `for:` period.
-      const bool lingers = states->rule().name == "QuorumwatchMemberUnanswered" &&
-                           states->state() == rules::AlertState::pending && round->facts->unanswered.empty();
-      if (!lingers && !ended_splits.contains(states->rule().name)) active_.insert(states->rule().name);
+      if (!ended_splits.contains(states->rule().name)) active_.insert(states->rule().name);
       raised_.insert(states->rule().name);
       if (states->state() == rules::AlertState::firing) fired_.insert(states->rule().name);
     }

@@ -4,10 +4,10 @@
 #include <algorithm>
 
 #include "daemon/alerting/health/alerts.hpp"
+#include "daemon/alerting/health/verdict.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/rules/rule_writer.hpp"
 #include "daemon/alerting/rules/scraped_series.hpp"
-#include "daemon/alerting/rules/verdict_link.hpp"
 #include "daemon/app/inputs.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/app/support.hpp"
@@ -220,11 +220,31 @@ TEST_F(EffectiveRules, TheTableOfAlertsMatchesTheRules) {
   rules::RuleEngine engine;
   engine.replace(read("").rules, {}, 0);
   auto unlisted = engine.verdict().policy().severities;
-  for (const auto& kind : health::alert_kinds())
-    EXPECT_EQ(unlisted.erase(std::string(kind.alert)), 1U) << kind.alert;
-  for (const auto& code : health::codes()) unlisted.erase(std::string(code.alert));
-  for (const auto& [alert, severity] : unlisted)
-    EXPECT_NE(severity, health::Severity::critical) << alert << " has no impact";
+  // The daemon has no rule for these two.
+  unlisted["QuorumwatchDaemonNotScraped"] = health::Severity::critical;
+  unlisted["QuorumwatchWatchdog"] = health::Severity::info;
+  for (const auto& alert : health::built_in_alerts()) {
+    if (&alert != &health::find_alert(alert.name)) continue;
+    const auto loaded = unlisted.extract(std::string(alert.name));
+    ASSERT_TRUE(loaded) << alert.name << " has no rule";
+    EXPECT_EQ(loaded.mapped(), alert.severity) << alert.name;
+  }
+  EXPECT_THAT(unlisted, testing::IsEmpty()) << "these need a row in alert_table.cpp";
+}
+
+TEST_F(EffectiveRules, OnlyAnUnchangedCopyOfAGeneratedRuleIsLeftToTheVerdict) {
+  const auto is_of_verdict = [this](const std::string& matchers, const std::string& more) {
+    directory.write("copy.yml",
+                    "groups: [{name: g, rules: [{alert: QuorumwatchSplitBrain, expr: 'max without (code) "
+                    "(quorumwatch_problem{" +
+                        matchers + "}) == 2', " + more + "}]}]");
+    return !rule(read("rules: {files: [copy.yml]}"), "QuorumwatchSplitBrain")->codes.empty();
+  };
+  const std::string code = R"(code="split_brain")", page = "labels: {severity: critical}";
+  EXPECT_TRUE(is_of_verdict(code, page));
+  EXPECT_FALSE(is_of_verdict(code + R"(, target!="a")", page));
+  EXPECT_FALSE(is_of_verdict(code, page + ", for: 1h"));
+  EXPECT_FALSE(is_of_verdict(code, "labels: {severity: warning}"));
 }
 
 TEST_F(EffectiveRules, InvalidOverridesAreErrorsWithTheirLine) {

@@ -10,7 +10,7 @@
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/rules/builtin_rules.hpp"
 #include "daemon/alerting/rules/scraped_series.hpp"
-#include "daemon/alerting/rules/shipped_fault.hpp"
+#include "daemon/alerting/rules/shipped_rules.hpp"
 #include "daemon/app/inputs.hpp"
 #include "daemon/core/model/fault_label.hpp"
 
@@ -72,7 +72,7 @@ TEST(FaultTemplates, AreInTheShippedFiles) {
   for (const auto& [name, text] : builtin_rule_files()) {
     const auto shipped = rules::read_rule_file_for_prometheus(text, std::string(name)).groups;
     auto exported = shipped;
-    std::ranges::for_each(exported, rules::remove_shipped_fault);
+    std::ranges::for_each(exported, rules::recognize_shipped_rules);
     add_fault_templates(exported, "fault");
     ASSERT_FALSE(shipped.empty()) << name;
     for (std::size_t group = 0; group < shipped.size(); ++group) {

@@ -99,6 +99,15 @@ TEST_F(StateMigration, TheTwoRulesOfALoweredLinkFaultResolveNoAlert) {
   for (const auto& alert : alerts) EXPECT_FALSE(alert->ends_at);
 }
 
+TEST_F(StateMigration, AWarningWhoseRuleHadNotFiredRepeatsItsHold) {
+  restore(
+      {saved_rule(firing_alert("QuorumwatchQuorumAtRisk")), saved_problems({"quorum_at_risk", "link_down"})});
+  const auto problems = engine_.verdict().problems();
+  ASSERT_EQ(problems.size(), 2U);
+  for (const auto& problem : problems)
+    EXPECT_EQ(problem.is_firing(), problem.code->id == ProblemCode::quorum_at_risk);
+}
+
 TEST_F(StateMigration, AMigratedStateStaysAsItIs) {
   restore({saved_rule(firing_alert("QuorumwatchNoMajority")),
            saved_rule(firing_alert("QuorumwatchReplicationLag")),

@@ -84,14 +84,13 @@ TEST(Recurrence, AnAlertThatHasReturnedKeepsItsStayAcrossARestart) {
 }
 
 TEST(Repair, DropsAWarningThatHasNotBeenSent) {
-  for (const auto progress : {Progress::absent, Progress::pending, Progress::firing}) {
+  for (const int length : {280, 310}) {
     JudgedCluster cluster("etcd");
-    cluster.verdict().policy().alerts[&code_of(ProblemCode::member_unanswered)] = {
-        .severity = "warning", .progress = [progress](const Problem&) { return progress; }};
-    cluster.run(280, kReplicaDown);
+    cluster.verdict().policy().alerts[&code_of(ProblemCode::member_unanswered)] = {.severity = "warning"};
+    cluster.run(length, kReplicaDown);
     ASSERT_TRUE(warns_about_member(cluster));
     cluster.run(5);
-    EXPECT_EQ(warns_about_member(cluster), progress == Progress::firing);
+    EXPECT_EQ(warns_about_member(cluster), length == 310);
   }
 }
 

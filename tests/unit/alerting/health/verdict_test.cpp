@@ -53,15 +53,25 @@ TEST(Verdict, APageForSeveralShortFailuresSaysThatTheyRepeat) {
   EXPECT_THAT(exported_text(), testing::HasSubstr("recurred"));
 }
 
-TEST(Verdict, AGrowingDurationRenewsTheTextOnlyNowAndThen) {
+TEST(Verdict, AGrowingDurationIsCurrentInTheAlertAndRoundedInTheGauge) {
   JudgedCluster cluster;
   std::set<std::string> texts;
-  for (int round = 0; round < 720; ++round) {
+  for (int round = 0; round < 540; ++round) {
     cluster.run(5, kLeaderDown);
-    for (const auto& problem : cluster.problems()) texts.insert(problem.text);
+    for (const auto& series : cluster.verdict().take_series(cluster.now())) {
+      for (const auto& sample : series->samples) {
+        const auto text = sample.series->labels.get("text");
+        if (text.starts_with("no primary") && round > 20) texts.emplace(text.substr(0, text.find(',')));
+      }
+    }
   }
-  EXPECT_THAT(texts.size(), testing::AllOf(testing::Gt(10U), testing::Lt(50U)));
-  EXPECT_THAT(cluster.problems().front().text, testing::ContainsRegex("for (5[4-9] minutes|1 hour)"));
+  EXPECT_THAT(texts, testing::ElementsAre("no primary has responded for at least 1 minute",
+                                          "no primary has responded for at least 10 minutes",
+                                          "no primary has responded for at least 2 minutes",
+                                          "no primary has responded for at least 20 minutes",
+                                          "no primary has responded for at least 5 minutes"));
+  EXPECT_THAT(std::string(cluster.verdict().alerts_of(cluster.id()).at(0).annotations.get("description")),
+              testing::StartsWith("postgres c0: no primary has responded for 45 minutes,"));
 }
 
 TEST(Verdict, AnOutageWithSeveralSymptomsHasOneAlert) {
@@ -172,7 +182,8 @@ TEST(Verdict, APageMovesWithItsTarget) {
 TEST(Verdict, AnAlertOfAnEarlierReleaseContinues) {
   JudgedCluster cluster("etcd");
   const auto file = rules::read_rule_file(R"(groups: [{name: g, rules: [{alert: QuorumwatchQuorumLost,
-      expr: 'quorumwatch_problem{code="quorum_lost"} == 2', labels: {severity: critical}}]}])",
+      expr: 'max without (code) (quorumwatch_problem{code=~"quorum_lost|failover_quorum_lost"}) == 2',
+      labels: {severity: critical}}]}])",
                                           "g.yml");
   cluster.engine().replace(file.groups, {}, 0);
   rules::ActiveAlert alert;
@@ -185,7 +196,9 @@ TEST(Verdict, AnAlertOfAnEarlierReleaseContinues) {
   state.rules.push_back({"g", "QuorumwatchQuorumLost", "severity=critical", {alert}});
   cluster.engine().restore(state, 0);
   EXPECT_EQ(cluster.verdict().problems().at(0).labels, (Labels{{"system", "etcd"}, {"target", "c0"}}));
-  EXPECT_EQ(cluster.run(5, kMajorityDown), Alerts{"QuorumLost"});
+  // The alert does not state which of its two codes it has. The other one ends after its calm.
+  EXPECT_EQ(cluster.run(5, kMajorityDown), (Alerts{"QuorumLost", "QuorumLost"}));
+  EXPECT_EQ(cluster.run(90, kMajorityDown), Alerts{"QuorumLost"});
   EXPECT_EQ(cluster.run(25), Alerts());
 }
 
@@ -292,8 +305,7 @@ TEST(Verdict, NoOverrideOfOneAlertSilencesAnother) {
   using Change = Policy::Alert;
   for (const auto& change : {std::optional<Change>(),
                              {Change{.severity = "warning"}},
-                             {Change{.severity = "critical", .wait = 3600}},
-                             {Change{.severity = "critical", .is_prompt = false}}}) {
+                             {Change{.severity = "critical", .wait = 3600}}}) {
     JudgedCluster cluster("kafka");
     auto& alerts = cluster.verdict().policy().alerts;
     alerts[find_code("no_leader")] = {.severity = "critical"};

@@ -144,7 +144,9 @@ TEST_F(ExplainSummary, InventsNoThreshold) {
 
 TEST_F(ExplainSummary, GivesTheWaitOfAProblemAndItsOrigin) {
   using enum health::Stage;
-  load("QuorumwatchNoLeader", R"(quorumwatch_problem{code="no_leader"} == 2)", "0s");
+  load("QuorumwatchNoLeader",
+       R"(max without (code) (quorumwatch_problem{code=~"no_leader|lock_not_held"}) == 2)",
+       "0s, labels: {severity: critical}");
   EXPECT_THAT(sentence(),
               HasSubstr("observes no problem of this kind, and the alert is waiting for one that lasts 45s"));
   configure("a", Threshold::no_leader, 120);

@@ -21,7 +21,7 @@ constexpr std::string_view kDowntimeRules = R"(groups:
 - name: g
   rules:
   - alert: QuorumwatchTargetDown
-    expr: max without (code) (quorumwatch_problem{code="target_down"}) == 2
+    expr: max without (code, instance, node, pod) (quorumwatch_problem{code=~"target_down|target_unobserved"}) == 2
     labels: {severity: critical}
   - {alert: Backlog, expr: backlog > 0, for: 1m}
   - {alert: QuorumwatchMessagesLost, expr: 'increase(lost_total[15m]) > 0'}
