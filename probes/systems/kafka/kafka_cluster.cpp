@@ -49,6 +49,7 @@ void KafkaCluster::update(const kafka::MetadataReply& reply) {
   }
   std::ranges::sort(brokers_, {}, &KafkaAddress::id);
   missing_.clear();
+  lagging_.clear();
   disputed_.clear();
   hides_brokers_ = std::ranges::count(reply.all_partitions, kafka::ErrorCode::listener_not_found,
                                       &kafka::MetadataReply::Partition::error) > 0;
@@ -111,7 +112,11 @@ void KafkaCluster::discount_missing_brokers(KafkaPartition& partition, std::span
     if (into.size() < kMaxMissingBrokers) into.insert(id);
   };
   for (const auto id : ids.first(partition.replicas)) {
-    if (!is_live(id)) note(missing_, id);
+    if (!is_live(id)) {
+      note(missing_, id);
+    } else if (partition.adding == 0 && std::ranges::count(ids.subspan(partition.replicas), id) == 0) {
+      note(lagging_, id);
+    }
   }
   // Kafka keeps the last leader in the ISR of an offline partition, which already counts as offline.
   if (partition.leader < 0) return;

@@ -142,6 +142,10 @@ class KafkaCluster {
   /// The other selected topics whose end offsets are to be read in this listing. Their counts become unknown.
   std::vector<KafkaTopic*> due_counts();
 
+  /// The live brokers with a replica that has left the ISR, as "broker 2 (host:port)". Empty if there are
+  /// none.
+  std::string name_lagging_brokers() const;
+
   /// The canary's topic if it cannot tolerate the loss of one replica; otherwise null. Such a topic can fail
   /// while the application's topics work.
   const KafkaTopic* fragile_canary() const;
@@ -186,6 +190,7 @@ class KafkaCluster {
   // Of the last metadata.
   bool hides_brokers_ = false;       ///< some live brokers lack our listener, and so are not listed
   std::set<std::int32_t> missing_;   ///< brokers that have replicas, but are not live
+  std::set<std::int32_t> lagging_;   ///< live brokers with a replica that has left the ISR
   std::set<std::int32_t> disputed_;  ///< those of them that are listed as a leader or as in sync
 
   bool wants_risks_ = false;

@@ -138,6 +138,14 @@ const KafkaTopic* KafkaCluster::fragile_canary() const {
   return std::ranges::any_of(topic.partitions, has_no_spare) ? &topic : nullptr;
 }
 
+std::string KafkaCluster::name_lagging_brokers() const {
+  std::vector<std::string> names;
+  for (const auto& broker : brokers_) {
+    if (lagging_.contains(broker.id)) names.push_back(fmt::format("broker {} ({})", broker.id, broker.name));
+  }
+  return name_some(names);
+}
+
 void KafkaCluster::add_readings(Facts& into, const std::function<std::string(std::int32_t)>& name_of) const {
   Counts counts;
   for (const auto& broker : brokers_) counts.led[broker.id] = 0;
@@ -157,6 +165,7 @@ void KafkaCluster::add_readings(Facts& into, const std::function<std::string(std
     // An address does not identify a broker, because another one may have taken it.
     if (faulty.count > 0 && !missing_.empty())
       detail += "; missing from the cluster: " + name_brokers(missing_);
+    if (faulty.count > 0 && !lagging_.empty()) detail += "; out of sync: " + name_lagging_brokers();
   };
   add(kKafkaBrokers, brokers_.size());
   add(kKafkaPartitions, counts.partitions);

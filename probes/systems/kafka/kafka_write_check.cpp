@@ -11,6 +11,7 @@ namespace {
 constexpr Nanoseconds kSlowAcknowledgement = std::chrono::seconds(1);
 /// The canary needs less time to start or to reconnect.
 constexpr Nanoseconds kMaxCanaryPause = std::chrono::seconds(30);
+constexpr Nanoseconds kLaggingKept = std::chrono::minutes(5);
 constexpr const char* kMissingCanary =
     "the canary topic does not exist, or the user lacks Describe on it: run the write check's setup";
 constexpr const char* kFragileCanary =
@@ -19,8 +20,20 @@ constexpr const char* kFragileCanary =
 
 }  // namespace
 
+/// A follower holds up the writes only while it is in the ISR, so the metadata names it only afterwards.
+std::string KafkaWriteCheck::explain_wait(SteadyTime now) const {
+  std::string out = "a partition of the canary topic acknowledges no messages";
+  if (!lagging_.empty() && now - lagging_at_ <= kLaggingKept)
+    out += ", and " + lagging_ + " recently fell out of sync";
+  return out;
+}
+
 void KafkaWriteCheck::report(const KafkaCanarySaid& canary, const KafkaCluster& cluster, SteadyTime now,
                              Facts& into) {
+  if (auto lagging = cluster.name_lagging_brokers(); !lagging.empty()) {
+    lagging_ = std::move(lagging);
+    lagging_at_ = now;
+  }
   const bool is_waiting = canary.partitions > 0 && canary.unacknowledged_since &&
                           now - *canary.unacknowledged_since >= kSlowAcknowledgement;
   if (!is_waiting && canary.partitions > 0 && canary.last_acknowledged) {
@@ -50,7 +63,7 @@ void KafkaWriteCheck::report(const KafkaCanarySaid& canary, const KafkaCluster& 
          .operation = Operation::write,
          .outcome = ServiceOutcome::unavailable,
          .essential = true,
-         .reason = "a partition of the canary topic acknowledges no messages"});
+         .reason = explain_wait(now)});
     return;
   }
 

@@ -1,5 +1,6 @@
 #pragma once
 #include <optional>
+#include <string>
 
 #include "probes/systems/kafka/kafka_canary.hpp"
 #include "probes/systems/kafka/kafka_cluster.hpp"
@@ -13,7 +14,11 @@ class KafkaWriteCheck {
   void report(const KafkaCanarySaid& canary, const KafkaCluster& cluster, SteadyTime now, Facts& into);
 
  private:
+  std::string explain_wait(SteadyTime now) const;
+
   std::optional<SteadyTime> stopped_since_;
+  std::string lagging_;         ///< the brokers that were last out of sync
+  SteadyTime lagging_at_;       ///< when they last were
   SteadyTime topic_failed_at_;  ///< when the topic's own settings last explained a failure
 };
 

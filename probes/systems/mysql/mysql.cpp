@@ -56,6 +56,7 @@ constexpr std::string_view kMysqlStatus =
     "'Rpl_semi_sync_replica_status','wsrep_cluster_weight',"
     "'Innodb_lsn_current','Innodb_lsn_flushed','Innodb_redo_log_current_lsn','Innodb_redo_log_flushed_to_"
     "disk_lsn',"
+    "'wsrep_flow_control_requested',"
     "'wsrep_flow_control_active','wsrep_local_send_queue','wsrep_last_committed','Connection_errors_max_"
     "connections')";
 // The value has several kilobytes, so it is read only for the requirements.

@@ -44,6 +44,29 @@ LeadershipClaim apparent_mysql_role(const MysqlAnswer& answer, std::span<const M
   return claim;
 }
 
+/// Writes wait on the healthy nodes, but they are attributed to the node that has requested the pause, if
+/// that is known.
+void add_flow_control(std::span<const MysqlAnswer> answers, Facts& into) {
+  const auto requester = std::ranges::find_if(answers, [](const MysqlAnswer& answer) {
+    return answer.state.values["wsrep_flow_control_requested"] == "true";
+  });
+  const bool is_known = requester != answers.end();
+  for (const auto& answer : answers) {
+    const auto& values = answer.state.values;
+    const auto waiting = parse_uint64(values["wsrep_local_send_queue"]).value_or(0);
+    if (values["wsrep_flow_control_active"] != "true" || waiting == 0) continue;
+    into.pending_work.push_back(
+        {.member = is_known ? requester->member : answer.member,
+         .asked = answer.times,
+         .essential = true,
+         .what = is_known ? "the writes of all nodes are paused by this node's flow control"
+                          : "writes are paused by flow control",
+         .waiting = waiting,
+         .progress = sanitize(values["wsrep_last_committed"])});
+    if (is_known) return;
+  }
+}
+
 }  // namespace
 
 MysqlService::MysqlService(const std::vector<std::string>& members, std::vector<std::string> never_primary,
@@ -102,9 +125,6 @@ void MysqlService::add_evidence(const MysqlAnswer& answer, bool is_primary, Fact
   const bool flushes_often = parse_uint64(values["innodb_flush_log_at_timeout"]).value_or(1) <= 5;
   if (flushes_often && number(flushed) && written > number(flushed))
     add_waiting(is_primary, "changes wait for a redo log write", 1, values[flushed], /*on_disk=*/true);
-  if (values["wsrep_flow_control_active"] == "true")
-    add_waiting(true, "writes are paused by flow control", number("wsrep_local_send_queue").value_or(0),
-                values["wsrep_last_committed"], /*on_disk=*/false);
 
   const auto rejected = number("connection_errors_max_connections");
   const auto before = std::exchange(servers_.at(answer.member)->rejected_connections, rejected);
@@ -147,6 +167,7 @@ void MysqlService::add_facts(std::span<const MysqlAnswer> answers, Facts& into) 
           {.member = answer.member, .position = count_transactions(*state.gtids), .resettable = true});
     }
   }
+  add_flow_control(answers, into);
   read_only_->add_facts(answers, into);
 }
 

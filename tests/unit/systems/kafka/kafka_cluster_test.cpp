@@ -129,6 +129,32 @@ TEST(KafkaClusterTest, ADeletedCanaryTopicIsAGapOnlyWithCurrentMetadata) {
   EXPECT_EQ(facts.service.at(1).outcome, ServiceOutcome::unavailable);
 }
 
+TEST(KafkaClusterTest, ABrokerThatFallsOutOfSyncIsNamedThenAndAtTheNextStall) {
+  KafkaCluster cluster{NameFilter(), "orders"};
+  KafkaWriteCheck check;
+  KafkaCanarySaid canary;
+  canary.partitions = 1;
+  canary.unacknowledged_since = SteadyTime();
+  const auto probe = [&](int minute, std::uint16_t in_sync) {
+    auto reply = saying(1, 1);
+    reply.all_partitions[0].replicas = 2;
+    reply.all_partitions[0].in_sync = in_sync;
+    reply.all_ids = {1, 2, 1, 2};
+    cluster.begin_round();
+    cluster.update(reply);
+    Facts facts;
+    cluster.add_readings(facts, [](std::int32_t) { return "broker"; });
+    check.report(canary, cluster, SteadyTime(std::chrono::minutes(minute)), facts);
+    return facts;
+  };
+  EXPECT_FALSE(probe(1, 2).service.at(0).reason.contains("broker"));
+  const auto shrunk = probe(2, 1);
+  EXPECT_EQ(std::ranges::find(shrunk.readings, &kKafkaUnderReplicated, &Reading::family)->detail,
+            "orders; out of sync: broker 2 (b:9092)");
+  EXPECT_TRUE(probe(4, 2).service.at(0).reason.contains("broker 2 (b:9092)"));
+  EXPECT_FALSE(probe(10, 2).service.at(0).reason.contains("broker"));
+}
+
 TEST(KafkaClusterTest, AnOfflineCanaryTopicIsAnOutageOnlyIfItIsReplicated) {
   for (const bool is_replicated : {false, true}) {
     KafkaCluster cluster{NameFilter(), "orders"};

@@ -102,6 +102,18 @@ TEST_F(MysqlWrites, OnlyAReplicationErrorOnTheChecksTableStopsTheCheck) {
   EXPECT_THAT(route_.why_not.reason, ::testing::HasSubstr("replicate_wild_ignore_table"));
 }
 
+TEST_F(MysqlWrites, FlowControlIsAttributedToTheNodeThatRequestsIt) {
+  for (const std::string name : {"a", "b", "c"}) {
+    add(name, true).values.values.insert({{"wsrep_on", "ON"}, {"wsrep_flow_control_active", "true"}});
+    set(name, "wsrep_local_send_queue", name == "c" ? 0 : 3);
+  }
+  writers();
+  EXPECT_EQ(facts_.pending_work.size(), 2U) << "no node is known to request the pause";
+  servers_["c"].values.values.insert({"wsrep_flow_control_requested", "true"});
+  writers();
+  EXPECT_THAT(facts_.pending_work, ::testing::ElementsAre(::testing::Field(&PendingWork::member, "c")));
+}
+
 TEST_F(MysqlWrites, TheCheckAvoidsReadOnlyGaleraNodesAndDonors) {
   for (const std::string name : {"a", "b", "c"}) {
     add(name, name != "a")
