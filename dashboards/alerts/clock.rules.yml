@@ -150,8 +150,9 @@ groups:
           max_over_time(quorumwatch_clock_last_step_seconds[10m])
           < ignoring (member, profile, severity) group_left () quorumwatch_clock_limit_seconds{severity="warning"} / 4
           )
-          unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="clock"}
+          unless on (instance, system, target, member) ((quorumwatch:folded:warning{kind="clock"}
           or max_over_time(quorumwatch:folded:reported{kind="clock"}[10m]))
+          unless on (system, target, member) ALERTS{alertname="QuorumwatchClockStepped", alertstate="firing"})
         # Leaves time to find a skewed host clock as the cause.
         for: 30s
         labels:

@@ -20,9 +20,9 @@ groups:
         expr: >-
           max without (instance, node, pod, member) (quorumwatch_members_unseen
           unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) > 0
-          unless on (system, target) quorumwatch_rabbitmq_metadata_split == 1
-          unless on (system, target) quorumwatch_split_brain{kind="unfenced"} == 1
-          unless on (system, target) quorumwatch_pacemaker_quorate == 0
+          unless on (system, target) ((quorumwatch_rabbitmq_metadata_split == 1
+          or quorumwatch_split_brain{kind="unfenced"} == 1 or quorumwatch_pacemaker_quorate == 0)
+          unless on (system, target) ALERTS{alertname="QuorumwatchViewsDiffer", alertstate="firing"})
         for: 2m
         labels:
           severity: warning
@@ -105,7 +105,8 @@ groups:
       - alert: QuorumwatchErrantTransactions
         expr: >-
           max without (instance, node, pod) (quorumwatch_split_brain_diverged_transactions) > 0
-          unless on (system, target) quorumwatch_split_brain{kind="unfenced"} == 1
+          unless on (system, target) (quorumwatch_split_brain{kind="unfenced"} == 1
+          unless on (system, target) ALERTS{alertname="QuorumwatchErrantTransactions", alertstate="firing"})
         for: 1m
         labels:
           severity: warning
@@ -207,7 +208,8 @@ groups:
       - alert: QuorumwatchCircuitBreakerTripped
         expr: >-
           max without (instance, node, pod) (quorumwatch_cockroachdb_tripped_replicas) > 0
-          unless on (system, target) quorumwatch_cockroachdb_unavailable_ranges > 0
+          unless on (system, target) (quorumwatch_cockroachdb_unavailable_ranges > 0
+          unless on (system, target) ALERTS{alertname="QuorumwatchCircuitBreakerTripped", alertstate="firing"})
         for: 5m
         labels:
           severity: warning

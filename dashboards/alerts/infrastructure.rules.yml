@@ -174,7 +174,8 @@ groups:
         expr: >-
           max without (instance, node, pod) (quorumwatch_backend_on_backup
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy", cause="host_unreachable"}) == 1
-          unless on (system, target, member, backend) quorumwatch_backend_all_requests_failing == 1
+          unless on (system, target, member, backend) (quorumwatch_backend_all_requests_failing == 1
+          unless on (system, target, member, backend) ALERTS{alertname="QuorumwatchBackendOnBackup", alertstate="firing"})
         for: 1m
         labels:
           severity: warning
@@ -196,11 +197,13 @@ groups:
       # Fewer than half of the servers, or fewer than all with all_up. A deployment takes less than 5 minutes.
       - alert: QuorumwatchBackendDegraded
         expr: >-
-          max without (instance, node, pod) (quorumwatch_backend_usable_servers > 0
+          max without (instance, node, pod) (quorumwatch_backend_usable_servers
           unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy", cause="host_unreachable"})
           < max without (instance, node, pod, expect) (
           quorumwatch_backend_expected_servers{expect="all_up"} or quorumwatch_backend_expected_servers / 2)
-          unless on (system, target, member, backend) (quorumwatch_backend_on_backup == 1 or quorumwatch_backend_all_requests_failing == 1)
+          unless on (system, target, member, backend) ((quorumwatch_backend_usable_servers == 0
+          or quorumwatch_backend_on_backup == 1 or quorumwatch_backend_all_requests_failing == 1)
+          unless on (system, target, member, backend) ALERTS{alertname="QuorumwatchBackendDegraded", alertstate="firing"})
         for: 5m
         labels:
           severity: warning
@@ -242,7 +245,8 @@ groups:
       - alert: QuorumwatchBackendFailing
         expr: >-
           max without (instance, node, pod) (quorumwatch_backend_failure_ratio) > 0.5
-          unless on (system, target, member, backend) quorumwatch_backend_all_requests_failing == 1
+          unless on (system, target, member, backend) (quorumwatch_backend_all_requests_failing == 1
+          unless on (system, target, member, backend) ALERTS{alertname="QuorumwatchBackendFailing", alertstate="firing"})
         for: 2m
         labels:
           severity: warning
@@ -319,7 +323,8 @@ groups:
       - alert: QuorumwatchDnsServersDisagree
         expr: >-
           max without (instance, node, pod) (quorumwatch_dns_authoritative_conflict) == 1
-          unless on (system, target, name) (quorumwatch_dns_behind_seconds > 0 or quorumwatch_dns_name_missing == 1)
+          unless on (system, target, name) ((quorumwatch_dns_behind_seconds > 0 or quorumwatch_dns_name_missing == 1)
+          unless on (system, target, name) ALERTS{alertname="QuorumwatchDnsServersDisagree", alertstate="firing"})
         for: 10m
         labels:
           severity: warning

@@ -391,7 +391,8 @@ groups:
       - alert: QuorumwatchLeaderViewsDisagree
         expr: >-
           quorumwatch_leader_views > 1
-          unless on (instance, system, target, scope) quorumwatch_split_brain{kind="unfenced"} == 1
+          unless on (instance, system, target, scope) (quorumwatch_split_brain{kind="unfenced"} == 1
+          unless on (system, target, scope) ALERTS{alertname="QuorumwatchLeaderViewsDisagree", alertstate="firing"})
           unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}
         for: 2m
         labels:

@@ -204,10 +204,10 @@ groups:
         # One alert for each target, so that it does not start again when a failover moves the weakness to another host.
         expr: >-
           count without (host, reason) (quorumwatch_single_point_of_failure{host!=""})
-          unless on (instance, system, target) quorumwatch_problem{code=~"quorum_at_risk|sentinels_unreachable"} == 2
-          unless on (instance, system, target) (quorumwatch_problem{code="quorum_at_risk"}
-          and on (instance, system, target) quorumwatch:folded:reported{kind="redundancy", member=""})
-          unless on (instance, system, target) quorumwatch_redis_shard_replicas == 0
+          unless on (instance, system, target) ((quorumwatch_problem{code=~"quorum_at_risk|sentinels_unreachable"} == 2
+          or quorumwatch_problem{code="quorum_at_risk"} and on (instance, system, target) quorumwatch:folded:reported{kind="redundancy", member=""}
+          or quorumwatch_redis_shard_replicas == 0)
+          unless on (system, target) ALERTS{alertname="QuorumwatchSinglePointOfFailure", alertstate="firing"})
         for: 15m
         labels:
           severity: warning

@@ -207,13 +207,15 @@ groups:
             $labels.system $labels.target $labels.member $labels.daemon | query }}{{ .Labels.text }}{{ end }}
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMemberDiverged
 
-      # Some limits are read only every two minutes. Once a limit is reached, the alert about its effect takes over.
+      # Some limits are read only every two minutes. The alert about the effect of a limit prevents this warning, but does not end it.
       - alert: QuorumwatchHeadroomLow
         expr: >-
           min without (instance, node, pod) (last_over_time(quorumwatch_headroom_ratio[3m])) < 0.1
-          unless on (system, target) quorumwatch_problem{code=~"alarm_active|shard_alarm_active|writes_failing|reads_failing"} == 2
-          unless on (system, target, member) quorumwatch_problem{code=~"member_writes_failing|member_reads_failing"} == 2
+          unless on (system, target) quorumwatch_problem{code=~"(shard_)?alarm_active|(writes|reads)_failing"} == 2
+          unless on (system, target, member) quorumwatch_problem{code=~"member_(writes|reads)_failing"} == 2
           unless on (member) label_replace(quorumwatch_problem{code=~"disk_fault|leader_disk_fault"} == 2, "member", "$1", "host", "(.+)")
+          or min without (instance, node, pod) (last_over_time(quorumwatch_headroom_ratio[3m])) < 0.1
+          and on (system, target, member) ALERTS{alertname="QuorumwatchHeadroomLow", alertstate="firing"}
         for: 5m
         labels:
           severity: warning

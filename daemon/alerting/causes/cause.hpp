@@ -77,6 +77,7 @@ struct Cause {
   /// Sorted: the hosts that became unreachable together. `host` is then empty.
   std::vector<std::string> hosts = {};
   Delay delay = {};  ///< of a slow path
+  double loss = 0;   ///< the median ratio of its lossy paths
 
   /// Null if the cause does not affect the target.
   const Affected* find(const TargetId& target) const;

@@ -136,11 +136,8 @@ void name_merged_paths(Finding& merged, const Site& site) {
   std::vector<std::string> sentences;
   if (const auto lossy = paths_with(is_lossy_path, merged.failures); !lossy.empty())
     sentences.push_back(fmt::format("The network loses packets {}.", describe_places(lossy, site)));
-  if (const auto slow = paths_with(is_slow_path, merged.failures); !slow.empty()) {
-    cause.delay = describe_delay(merged.failures);
-    sentences.push_back(
-        fmt::format("The network is slow {}: {}.", describe_places(slow, site), cause.delay.text));
-  }
+  if (const auto slow = paths_with(is_slow_path, merged.failures); !slow.empty())
+    sentences.push_back(fmt::format("The network is slow {}.", describe_places(slow, site)));
   if (!large.empty())
     sentences.push_back(
         fmt::format("The network drops large packets (an MTU black hole) {}.", describe_places(large, site)));
@@ -216,20 +213,13 @@ void gather_paths(PathFault fault, std::vector<Finding>& findings,
   std::erase_if(findings, is_part);
 }
 
-std::optional<double> median_delay(std::vector<double> values) {
+std::optional<double> median_value(std::vector<double> values) {
   if (values.empty()) return std::nullopt;
   std::ranges::sort(values);
   return values[values.size() / 2];
 }
 
-}  // namespace
-
-bool is_paging_loss(const Observation& observation) {
-  // Hosts and routers drop ICMP first, so a few lost echoes do not show that other traffic suffers.
-  return observation.outcome == Outcome::lossy && observation.value > kPagingLoss &&
-         observation.detail != kSingleEchoes;
-}
-
+/// "about 500 ms, usually 40 ms". Empty if none of the failures is a delay.
 Delay describe_delay(std::span<const Observation* const> failures) {
   std::vector<double> current, usual;
   for (const auto* failure : failures) {
@@ -240,24 +230,37 @@ Delay describe_delay(std::span<const Observation* const> failures) {
     std::from_chars(text.begin(), text.end(), value);
     if (value > 0 && value < failure->value) usual.push_back(value);
   }
-  const auto now = median_delay(std::move(current)), before = median_delay(std::move(usual));
+  const auto now = median_value(std::move(current)), before = median_value(std::move(usual));
   if (!now) return {};
   const auto text = "about " + words::duration(*now);
   return {.seconds = *now, .text = before ? text + ", usually " + words::duration(*before) : text};
 }
 
-void hold_delays(Causes& causes, const Causes& earlier) {
-  for (auto& cause : causes) {
-    if (cause.delay.text.empty()) continue;
-    const auto same = std::ranges::find_if(earlier, [&cause](const Cause& other) {
-      return other.kind == cause.kind && other.host == cause.host && other.peer == cause.peer &&
-             std::abs(other.delay.seconds - cause.delay.seconds) < other.delay.seconds / 4;
-    });
-    const auto at = cause.summary.find(cause.delay.text);
-    if (same == earlier.end() || at == std::string::npos) continue;
-    cause.summary.replace(at, cause.delay.text.size(), same->delay.text);
-    cause.delay = same->delay;
+}  // namespace
+
+bool is_paging_loss(const Observation& observation) {
+  // Hosts and routers drop ICMP first, so a few lost echoes do not show that other traffic suffers.
+  return observation.outcome == Outcome::lossy && observation.value > kPagingLoss &&
+         observation.detail != kSingleEchoes;
+}
+
+void add_measurements(Finding& finding, const Causes& before) {
+  auto& cause = finding.cause;
+  if (cause.kind != Kind::bad_path) return;
+  std::vector<double> ratios;
+  for (const auto* failure : finding.failures) {
+    if (is_lossy_path(*failure)) ratios.push_back(failure->value);
   }
+  cause.loss = median_value(std::move(ratios)).value_or(0);
+
+  cause.delay = describe_delay(finding.failures);
+  if (cause.delay.text.empty()) return;
+  const auto same = std::ranges::find_if(before, [&cause](const Cause& other) {
+    return other.kind == cause.kind && other.host == cause.host && other.peer == cause.peer &&
+           std::abs(other.delay.seconds - cause.delay.seconds) < other.delay.seconds / 4;
+  });
+  if (same != before.end()) cause.delay = same->delay;
+  cause.summary += fmt::format(" The round-trip time is {}.", cause.delay.text);
 }
 
 const Cause* find_merged_paths(const Causes& causes) {

@@ -16,10 +16,9 @@ inline constexpr std::string_view kSingleEchoes = "single echoes";
 /// Whether the observation is packet loss that justifies a page.
 bool is_paging_loss(const Observation& observation);
 
-/// "about 500 ms, usually 40 ms". Empty if none of the failures is a delay.
-Delay describe_delay(std::span<const Observation* const> failures);
-/// Each new summary is a new series, so a delay keeps its earlier words until it has changed by a quarter.
-void hold_delays(Causes& causes, const Causes& earlier);
+/// Gives the cause of a bad path its loss and its delay. Each new summary is a new series, so a delay keeps
+/// its earlier words until it has changed by a quarter.
+void add_measurements(Finding& finding, const Causes& before);
 
 /// Whether the cause is the result of merge_degraded_paths(). It has all ends in `hosts`, and no `host`.
 inline bool has_several_paths(const Cause& cause) {

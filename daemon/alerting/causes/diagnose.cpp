@@ -198,6 +198,7 @@ std::vector<Finding> diagnose(std::span<const Observation* const> observations, 
   merge_degraded_paths(findings, observations, undecided, site, before);
   join_equal(findings);
   join_paths(findings);
+  for (auto& finding : findings) add_measurements(finding, before);
 
   for (auto& [cause, failures, suspects] : findings) {
     Diagnosis joined{.suspects = {}, .failures = failures};

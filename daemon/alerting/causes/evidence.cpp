@@ -71,7 +71,8 @@ std::string describe_failure(const Observation& observation) {
     return fmt::format("the name of {} {}", observation.member,
                        observation.outcome == Outcome::timed_out ? "gets no DNS response" : "has no address");
   if (observation.outcome == Outcome::refused)
-    return fmt::format("{} refuses connections from {}", observation.member, daemon_of(observation));
+    return fmt::format("{} {} connections from {}", observation.member,
+                       observation.detail == kClosed ? "closes" : "refuses", daemon_of(observation));
   if (observation.step == Step::request)
     return fmt::format("{} accepts connections from {}, but does not respond", observation.member,
                        daemon_of(observation));

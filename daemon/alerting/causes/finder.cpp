@@ -216,7 +216,6 @@ void Search::run_on(const TargetStates& targets, const PeerObservations& peers) 
     settling_.withhold_unsettled(findings, now_);
   }
 
-  hold_delays(found, causes_);
   incidents_.update(found, now_, wall_);
   sort_causes(found);
   changed_ = found != causes_;

@@ -7,9 +7,11 @@
 #include <utility>
 
 #include "daemon/alerting/causes/degraded_paths.hpp"
+#include "daemon/alerting/causes/evidence.hpp"
 #include "daemon/alerting/causes/member_links.hpp"
 #include "daemon/alerting/causes/own_clock.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/probe_failure.hpp"
 
 namespace qw::causes {
 namespace {
@@ -105,7 +107,10 @@ class TargetObserver {
     if (!member.failure) return;
     const auto step = failed_step(member, *member.failure);
     const auto kind = member.failure->kind();
-    if (kind == ErrorKind::refused && confirms(member.down)) add(member, step, Outcome::refused, member.down);
+    if (kind == ErrorKind::refused && confirms(member.down)) {
+      auto& refusal = add(member, step, Outcome::refused, member.down);
+      if (failure_of(*member.failure).word == "connection closed") refusal.detail = kClosed;
+    }
     if (!confirms(member.unreachable)) return;
     const auto silence = kind == ErrorKind::timeout ? Outcome::timed_out : Outcome::no_route;
     add(member, step, member.path.one_way ? Outcome::one_way : silence, member.unreachable);

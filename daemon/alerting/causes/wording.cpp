@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "daemon/alerting/causes/degraded_paths.hpp"
+#include "daemon/alerting/causes/evidence.hpp"
 #include "daemon/core/base/words.hpp"
 
 namespace qw::causes {
@@ -191,7 +192,8 @@ class Wording {
     } else if (probe.outcome == Outcome::refused) {
       // The process may still run, behind a firewall or without this listener.
       subject = "endpoint";
-      state = fmt::format("refuses connections, but its host {} responds", probe.host);
+      state = fmt::format("{} connections, but its host {} responds",
+                          probe.detail == kClosed ? "closes" : "refuses", probe.host);
     } else {
       state = fmt::format("hangs or is firewalled, but its host {} responds", probe.host);
     }
@@ -309,10 +311,6 @@ class Wording {
             ? fmt::format("The network path between {} {}.", ends_of(*path), state)
             : fmt::format("The network link of {} {}.",
                           link->first.empty() ? "quorumwatch" : fmt::format("host {}", link->first), state);
-    if (any(Outcome::slow)) {
-      cause.delay = describe_delay(diagnosis_->failures);
-      cause.summary += fmt::format(" The round-trip time is {}.", cause.delay.text);
-    }
     cause.critical = any(is_paging_loss);
     return cause;
   }

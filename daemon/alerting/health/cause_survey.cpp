@@ -44,6 +44,7 @@ Members members_in(Survey& survey) {
   Members out;
   for (const auto& failure : survey.round().facts->unanswered) {
     if (is_lost(failure.error)) out.lost.insert(failure.member);
+    if (is_lost(failure.error) || failure.error.kind() == ErrorKind::refused) out.down.insert(failure.member);
   }
   for (const auto* sample : survey.select(metric::kMemberUp)) out.all.emplace(label(sample, "member"));
   out.coverage = survey.coverage();
@@ -154,6 +155,7 @@ void CauseSurvey::index_targets(SteadyTime now) {
     for (const auto& member : target.members.all) {
       auto& probes = probes_[member];
       ++probes.all;
+      probes.down += target.members.down.count(member);
       probes.lost += target.members.lost.count(member);
       const auto has_responded = [&] { return coverage.responded && !coverage.unreachable.contains(member); };
       if (!coverage.is_unknown({{"member", member}}, has_responded)) ++probes.responding;
@@ -170,22 +172,24 @@ Judgement CauseSurvey::judge(const Problem& problem, SteadyTime now) {
   for (const auto& member : problem.witnesses) {
     const auto probes = probes_.contains(member) ? probes_.at(member) : Probes();
     sum = {.all = sum.all + probes.all,
+           .down = sum.down + probes.down,
            .lost = sum.lost + probes.lost,
            .responding = sum.responding + probes.responding,
            .has_history = sum.has_history || probes.has_history,
            .cluster_responds = sum.cluster_responds || probes.cluster_responds};
     all_respond = all_respond && probes.responding > 0;
   }
-  const Judgement unknown{State::unknown, sum.cluster_responds ? Doubt::gap : Doubt::silence};
+  const Judgement unknown{State::unknown,
+                          sum.cluster_responds && sum.down > 0 ? Doubt::member_down : Doubt::gap};
   if (still_blinding_.contains(problem.labels)) return unknown;
-  if (problem.is_headline && is_merged_path(problem, *causes_)) return {State::unknown, Doubt::silence};
+  if (problem.is_headline && is_merged_path(problem, *causes_)) return {State::unknown};
   if (needs_responses(*problem.code) && sum.all > 0 && !sum.has_history) return unknown;
   // Servers exit when their disk is full, and then no longer report it.
   if (problem.impact == Impact::outage && sum.responding < sum.all) return unknown;
   // Another page has taken over. This one has not recovered, and must reach its bound if the server exits.
   if (problem.code->id == ProblemCode::leader_disk_fault &&
       has_faulty_disk(problem.labels.get("host"), *causes_))
-    return {State::unknown, Doubt::silence};
+    return {State::unknown};
   if (problem.code->id == ProblemCode::clock_skewed && sum.all > 0 && sum.responding == 0) return unknown;
   // A daemon that loses its peers can no longer name a dead host, which is no recovery.
   if (problem.code->id == ProblemCode::host_unreachable && sum.all > 0 && sum.lost == sum.all &&

@@ -19,7 +19,7 @@ class CauseSurvey {
  private:
   /// The results for one address, which several targets may probe.
   struct Probes {
-    std::size_t all = 0, lost = 0, responding = 0;
+    std::size_t all = 0, down = 0, lost = 0, responding = 0;
     bool has_history = false;       ///< for one of those targets
     bool cluster_responds = false;  ///< likewise
   };

@@ -171,11 +171,13 @@ std::span<const Code> codes() {
     {QW_CODE(clocks_apart), .alert = "QuorumwatchClocksApart", .impact = data, .severity = critical,
      .wait = 10, .calm = 15, .judge = judge_clocks_apart, .needs_history = true, .what = "apart",
      .metric = metric::kClockSkewSeconds},
+
+    // After a reboot, a time service needs minutes to slew a small offset away.
     {QW_CODE(clock_outlier), .alert = "QuorumwatchClockOutlier",
-     .wait = 30, .calm = 15, .judge = judge_by_measurement, .needs_history = true, .what = "outlier",
+     .wait = 300, .calm = 15, .judge = judge_by_measurement, .needs_history = true, .what = "outlier",
      .metric = metric::kClockOffsetSeconds},
     {QW_CODE(own_clock_outlier), .alert = "QuorumwatchOwnClockOutlier",
-     .wait = 30, .calm = 15, .judge = judge_by_measurement, .needs_history = true, .what = "own_outlier",
+     .wait = 300, .calm = 15, .judge = judge_by_measurement, .needs_history = true, .what = "own_outlier",
      .metric = metric::kClockSkewSeconds},
 
     // The signal has confirmed the loss over counted packets.
@@ -205,12 +207,13 @@ std::span<const Code> codes() {
      .group = cause, .wait = 300, .calm = 15},
 
     // A network fault only warns. A cluster that it harms has a page of its own.
+    // Packet loss comes in waves, which must not end the alert of a link.
     {QW_CODE(host_partitioned), .alert = "QuorumwatchHostPartitioned", .impact = degraded, .severity = warning,
      .group = cause, .wait = 60, .calm = 15, .is_severe = true},
     {QW_CODE(link_failing), .alert = "QuorumwatchLinkFault", .impact = degraded, .severity = warning,
-     .group = cause, .wait = 30, .calm = 15, .recurs = true, .is_severe = true},
+     .group = cause, .wait = 30, .calm = 120, .recurs = true, .is_severe = true},
     {QW_CODE(link_degraded), .alert = "QuorumwatchLinkFault", .impact = degraded, .severity = warning,
-     .group = cause, .wait = 60, .calm = 15},
+     .group = cause, .wait = 60, .calm = 120},
 
     {QW_CODE(leader_disk_fault), .alert = "QuorumwatchDiskFault", .impact = outage, .severity = critical,
      .group = cause, .wait = 30, .calm = 15, .recurs = true},

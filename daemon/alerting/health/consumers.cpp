@@ -64,6 +64,9 @@ Judgement judge_consumer_status(const Problem& open, Survey& survey) {
     const auto status = label(sample, "status");
     // The group has lost its offsets, and its own alert takes over. Its backlog is only the last known one.
     if (status == "forgotten") return {State::healthy};
+    const bool is_firing_warning = open.stage == Stage::reported && open.code->severity == Severity::warning;
+    if (is_firing_warning && (status == "stopped" || status == "stalled"))
+      return {State::unknown, Doubt::worse};
     if (status == "unknown" ||
         (status == open.labels.get("status") && is_status_remembered(survey, open.labels)))
       return {State::unknown};

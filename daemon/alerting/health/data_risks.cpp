@@ -219,9 +219,9 @@ void find_splits(Survey& survey) {
     const auto leaders = survey.select(metric::kLeaderClaim, "scope", label(sample, "scope"), is_positive);
     auto& problem =
         survey.add(ProblemCode::identity_split, sample,
-                   "members belong to different clusters, each of which may elect its own leader." +
-                       describe_clusters(survey, label(sample, "scope")) +
-                       sentence("The current leader is", "The current leaders are", survey.names(leaders)));
+                   "members belong to different clusters, each of which may elect its own leader.");
+    problem.text += describe_clusters(survey, label(sample, "scope")) +
+                    sentence("The current leader is", "The current leaders are", survey.names(leaders));
     problem.entry.kind = journal::Kind::split_brain;
     problem.entry.evidence = journal::evidence_of_split(survey.leadership(label(sample, "scope")));
     problem.first_step =
@@ -280,6 +280,7 @@ void find_lost_data(Survey& survey) {
             "member discards such writes when it becomes a replica.",
             describe_diverged_writes(survey, scope), size));
     problem.figures = {size};
+    problem.entry.statement = "some writes went only to one of two leaders";
     problem.value = sample->value;
     problem.text += mention_manual_failover(survey);
     // The period begins when the split brain ends.
@@ -295,20 +296,21 @@ void find_lost_data(Survey& survey) {
     const std::string change = label(sample, "reason") == "identity"
                                    ? "the members report a different cluster identity than before."
                                    : "the cluster's log or data set is less than half as large as before.";
-    survey
-        .add(ProblemCode::cluster_reset, sample,
-             change + " Unless the cluster was rebuilt or restored on purpose, its data is missing.")
-        .first_step =
+    auto& problem = survey.add(ProblemCode::cluster_reset, sample, change);
+    problem.text += " Unless the cluster was rebuilt or restored on purpose, its data is missing.";
+    problem.first_step =
         "Unless the reset was intended, stop the applications that write to the cluster, and pause the jobs "
         "that overwrite or expire backups. Copy the old data directories before you start a server on them.";
   }
   for (const auto* sample : survey.select(metric::kMemberDiverged, is_positive)) {
     const auto member = label(sample, "member");
-    const auto text = fmt::format(
-        "{} has applied the same log as its peers, but its revision differs from theirs. Clients get "
-        "different results depending on the member that they use.{}",
-        survey.with_host(member), survey.reason("Observed:", metric::kMemberDiverged, member));
-    survey.add(ProblemCode::member_diverged, sample, text).first_step = fmt::format(
+    auto& problem = survey.add(
+        ProblemCode::member_diverged, sample,
+        fmt::format("{} has applied the same log as its peers, but its revision differs from theirs.",
+                    survey.with_host(member)));
+    problem.text += " Clients get different results depending on the member that they use." +
+                    survey.reason("Observed:", metric::kMemberDiverged, member);
+    problem.first_step = fmt::format(
         "Check that the other members agree with each other and form a quorum without {}. Save a snapshot "
         "from one of them before you remove any member.",
         survey.with_host(member));

@@ -22,14 +22,6 @@ bool shows_age(const Problem& problem) {
           code.id == ProblemCode::member_unanswered);
 }
 
-/// The first sentence. For a missing leader, the second one is needed too, because it names the last leader.
-std::string gist_of(const Problem& problem) {
-  auto end = problem.text.find(". ");
-  if (problem.code->id == ProblemCode::no_leader && end != std::string::npos)
-    end = problem.text.find(". ", end + 1);
-  return problem.text.substr(0, std::min(end, problem.text.size() - 1)) + ".";
-}
-
 /// A headline keeps its name, but describes the current symptoms and gives the most specific advice.
 void update_headline_text(Episode& episode) {
   for (auto& headline : episode.problems) {
@@ -53,7 +45,7 @@ void update_headline_text(Episode& episode) {
       if (other.code->group == Group::consumer) continue;
       // A lost quorum already explains why there is no leader.
       if (headline.code->id == ProblemCode::quorum_lost && other.code->id == ProblemCode::no_leader) continue;
-      headline.text += " Also, " + gist_of(other);
+      headline.text += " Also, " + other.text;
       headline.figures.insert(headline.figures.end(), other.figures.begin(), other.figures.end());
     }
   }
@@ -70,7 +62,7 @@ std::string describe_problem(const Episode& episode, const Problem& problem,
                          : problem.state;
   const double age = seconds(problem.worded - problem.since);
   // Otherwise an alert for several short failures would show only the age of the last.
-  if (episode.stay > 0 && problem.stage == Stage::reported) {
+  if (episode.stay > kMaxCalm && problem.stage == Stage::reported) {
     text += fmt::format(" The problem has recurred, so this alert stays until it has been absent for {}.",
                         words::duration(episode.stay));
   } else if ((problem.impact == Impact::outage || problem.code->is_measured()) && episode.longest_gap > 0) {
@@ -82,6 +74,8 @@ std::string describe_problem(const Episode& episode, const Problem& problem,
   }
   if (state == State::unknown && problem.doubt == Doubt::remains) {
     text += " The consumer's status has changed since, but its backlog has not shrunk.";
+  } else if (problem.state == State::unknown && problem.doubt == Doubt::worse) {
+    text += " The problem has since become worse.";
   } else if (state == State::unknown) {
     text += describe_unconfirmed(
         std::ranges::max_element(episode.problems, {}, &Problem::last_observed)->last_observed);

@@ -1,6 +1,7 @@
 #include "daemon/alerting/health/episode.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/health/excuses.hpp"
@@ -26,10 +27,8 @@ constexpr double kReconfirmation = 10;
 /// A resolved alert has the annotations of its last evaluation, so they must announce an end without
 /// evidence. Two minutes are enough for a scrape and an evaluation by Prometheus.
 constexpr double kAnnouncedAfter = seconds(kLongestUnknown) - 120;
-/// A recovery after that needs another evaluation, which withdraws the announcement.
-constexpr double kWithdrawal = 30;
-/// The calm of an alert that separate failures have raised, and of one that has returned after its end.
-constexpr double kStayOfRecurring = 120, kStayOfReturned = 300;
+/// The stay of a problem that has come back after a long pause, and of an alert that has returned.
+constexpr double kStayAfterLongGap = 120, kStayOfReturned = 300;
 /// After a longer gap, the next one may well exceed kMaxCalm.
 constexpr double kLongGap = 60;
 
@@ -68,16 +67,19 @@ bool counts_occurrences(const Problem& problem) {
           problem.labels.get("topic").empty() && problem.labels.get("slot").empty());
 }
 
-void count_unknown_time(Problem& problem, double elapsed) {
+void count_unknown_time(Episode& episode, Problem& problem, double elapsed) {
   if (problem.doubt == Doubt::warm_up && problem.warmed_up) *problem.warmed_up += elapsed;
-  if (problem.doubt != Doubt::gap && problem.doubt != Doubt::remains) return;
+  if (problem.doubt != Doubt::member_down && problem.doubt != Doubt::remains) return;
   const bool is_announced = problem.unconfirmed >= kAnnouncedAfter;
   problem.unconfirmed += elapsed;
   // A long probe interval must not skip the announcement.
   if (!is_announced) problem.unconfirmed = std::min(problem.unconfirmed, seconds(kLongestUnknown) - kJitter);
+  // After a recovery, the alert needs further evaluations, which withdraw the announcement.
+  if (will_end_without_evidence(problem)) episode.stay = std::max(episode.stay, kMaxCalm);
 }
 
-/// The one bound: no page is endless, and neither is the alert of a stall whose symptom is gone.
+/// The page about a member that stays down is not endless, and neither is that of a stall whose symptom is
+/// gone.
 bool is_bounded(const Problem& problem) {
   return problem.severity == Severity::critical || problem.code->has_timers_of_page() ||
          problem.doubt == Doubt::remains;
@@ -109,7 +111,7 @@ void count_time(Episode& episode, double elapsed) {
   for (auto& problem : episode.problems) {
     const bool counts = problem.state != State::unknown && !problem.is_excused();
     if (counts || problem.code->period > 0) problem.lasted += elapsed;
-    if (problem.state == State::unknown) count_unknown_time(problem, elapsed);
+    if (problem.state == State::unknown) count_unknown_time(episode, problem, elapsed);
     if (is_observed(problem)) {
       problem.state = State::unknown;
     } else {
@@ -139,6 +141,7 @@ void continue_problem(Problem& known, Problem found) {
     found.is_headline = false;
   }
   found.witnesses.merge(known.witnesses);
+  found.denied.merge(known.denied);
   known = std::move(found);
 }
 
@@ -148,22 +151,33 @@ void await_second_probe(Problem& found, double elapsed) {
     found.wait = std::max(found.wait, found.lasted + kJitter);
 }
 
+/// A problem that comes back after `gap` healthy seconds may do so again, so its alert must stay for longer.
+void extend_stay(Episode& episode, const Problem& found, double gap) {
+  const bool is_remembered = gap <= kMaxCalm || episode.failing > 0 || episode.recurrence.is_repeated();
+  if (!is_remembered && episode.problems.empty()) episode.stay = 0;
+  const bool adds_up = found.code->calm > 0 || found.impact == Impact::blind;
+  if (is_remembered && adds_up && gap >= kShortestRecovery)
+    episode.stay = std::max(episode.stay, gap > kLongGap ? kStayAfterLongGap : kMaxCalm);
+}
+
 void note_failure(Episode& episode, const Problem& found, const Step& step) {
   const double gap = std::exchange(episode.calm, 0);
-  if (gap > 0) episode.last_gap = gap;
-  if (gap <= kMaxCalm) episode.longest_gap = std::max(episode.longest_gap, gap);
-  if (found.is_recurring) episode.longest_gap = std::max(episode.longest_gap, found.code->calm);
+  if (counts_occurrences(found)) {
+    const auto down = step.members_down ? step.members_down(found) : 0;
+    episode.recurrence.note_failure({.gap = gap,
+                                     .down = down.value_or(0),
+                                     .age = found.since == WallTime() ? 0 : seconds(step.now - found.since),
+                                     .counts = down && found.impact == found.code->impact});
+  }
   // A job that empties its queue on each run does no more harm by running often.
-  const bool is_separate = found.built_up_in && *found.built_up_in <= gap + kInterruptedMargin;
-  if (is_separate) episode.failing = 0;
-  if (gap > 0 || episode.problems.empty()) episode.is_separate = is_separate;
-
-  if (!counts_occurrences(found)) return;
-  const auto down = step.members_down ? step.members_down(found) : 0;
-  episode.recurrence.note_failure({.gap = gap,
-                                   .down = down.value_or(0),
-                                   .age = found.since == WallTime() ? 0 : seconds(step.now - found.since),
-                                   .counts = down && found.impact == found.code->impact});
+  if (found.built_up_in && *found.built_up_in <= gap + kInterruptedMargin) {
+    episode.failing = 0;
+    return;
+  }
+  // The targets have seen the gaps of such a cause.
+  const double known_gap = found.is_recurring ? std::max(gap, found.code->calm) : gap;
+  if (known_gap <= kMaxCalm) episode.longest_gap = std::max(episode.longest_gap, known_gap);
+  extend_stay(episode, found, known_gap);
 }
 
 void add_observation(Episode& episode, Problem found, const Step& step, const Policy& policy) {
@@ -199,24 +213,21 @@ void add_observation(Episode& episode, Problem found, const Step& step, const Po
   problems.insert(place, std::move(found));
 }
 
-double calm_needed(const Episode& episode, const Problem& headline) {
-  // Its alert is still pending.
-  if (headline.wait_reason == WaitReason::lag) return 0;
-  if (episode.stay > 0) return episode.stay;
-  if (headline.code->calm == 0 && headline.unconfirmed >= kAnnouncedAfter) return kWithdrawal;
-  if (headline.code->calm == 0) return episode.blind > 0 && episode.longest_gap > 0 ? kMaxCalm : 0;
-  // The new failure has not lasted long enough to notify anyone.
-  if (episode.is_separate && headline.lasted - headline.absent < headline.wait) return 0;
-  // One healthy round may be an error of measurement. A longer gap shows flapping, whose next gap is unknown.
-  if ((headline.code->has_timers_of_page() || headline.code->is_measured()) &&
-      episode.longest_gap + kJitter >= headline.code->calm / 2)
-    return kMaxCalm;
-  return std::max(headline.warmed_up ? 0 : headline.code->calm, std::min(2 * episode.longest_gap, kMaxCalm));
+/// Whether the finder has dropped the problem only because it has found a worse form of it.
+bool has_become_worse(const Problem& problem, const Episodes& all) {
+  if (!is_reported(problem) || !has_worse_forms(*problem.code)) return false;
+  return std::ranges::any_of(all | std::views::values, [&problem](const Episode& episode) {
+    return std::ranges::any_of(episode.problems, [&problem](const Problem& other) {
+      return !has_recovered(other) && is_worse_form(other, problem);
+    });
+  });
 }
 
-void apply_judgement(Problem& problem, const Step& step, const Policy& policy) {
+void apply_judgement(Problem& problem, const Episodes& all, const Step& step, const Policy& policy) {
   Judgement judgement{State::healthy};
   if (policy.keep_without_data) judgement = step.judge(problem);
+  if (judgement.state == State::healthy && has_become_worse(problem, all))
+    judgement = {State::unknown, Doubt::worse};
   problem.doubt = judgement.doubt;
   if (judgement.state == State::healthy || is_given_up(problem)) problem.state = State::healthy;
   // The warnings that it implies must not keep the page.
@@ -227,11 +238,34 @@ void apply_judgement(Problem& problem, const Step& step, const Policy& policy) {
 /// failures.
 void withdraw_if_unsent(Problem& problem, const Policy& policy) {
   if (!is_reported(problem) || !has_recovered(problem) || problem.code->impact == Impact::data) return;
-  const auto progress = policy.progress_of(problem);
+  // A hastened warning is still pending.
+  const auto progress =
+      problem.wait_reason == WaitReason::lag ? Progress::absent : policy.progress_of(problem);
   const bool has_recurred = problem.lasted - problem.absent < problem.wait;
   if (progress == Progress::firing || (progress == Progress::pending && has_recurred)) return;
   problem.stage = Stage::waiting;
   problem.is_headline = false;
+}
+
+/// The two ways in which an alert ends. `is_calm` says whether all problems of the episode have recovered.
+bool has_alert_ended(const Episode& episode, const Problem& problem, bool is_calm) {
+  if (is_given_up(problem)) return true;
+  const bool is_healthy = problem.is_headline ? is_calm : has_recovered(problem);
+  const double healthy_for = problem.is_headline ? episode.calm : problem.absent;
+  return is_healthy && healthy_for + kJitter >= std::max(problem.code->calm, episode.stay) &&
+         problem.lasted >= problem.code->shortest;
+}
+
+void note_end(Episode& episode, const Problem& problem, bool is_calm, const Policy& policy) {
+  if (problem.is_headline && problem.severity == Severity::critical)
+    episode.ended_page = std::make_shared<const Problem>(problem);
+  // The symptoms of one outage take turns, which is no recurrence.
+  if (!is_calm) return;
+  if (policy.progress_of(problem) == Progress::firing) episode.recurrence.note_end_of(problem.code->alert);
+  // The next failure continues the clock, but a single failed probe must not raise the alert again.
+  episode.failing = std::min(episode.failing, problem.wait);
+  episode.blind = std::min(episode.blind, kWaitWhenBlind / 2);
+  episode.postponed = 0;
 }
 
 void remove_ended(Episode& episode, const Policy& policy) {
@@ -245,26 +279,16 @@ void remove_ended(Episode& episode, const Policy& policy) {
     });
   }
   const auto has_ended = [&](const Problem& problem) {
-    if (is_given_up(problem)) return true;
-    if (is_reported(problem) && problem.lasted < problem.code->shortest) return false;
-    if (problem.is_headline) return is_calm && episode.calm + kJitter >= calm_needed(episode, problem);
-    if (!has_recovered(problem)) return !was_reported && problem.absent > kRemembered;
-    return problem.absent + kJitter >=
-           (is_reported(problem) ? std::max(problem.code->calm, episode.stay) : 0);
+    if (is_reported(problem)) return has_alert_ended(episode, problem, is_calm);
+    return has_recovered(problem) || (!was_reported && problem.absent > kRemembered);
   };
   for (const auto& problem : episode.problems) {
-    if (!is_reported(problem) || !has_ended(problem)) continue;
-    // The symptoms of one outage take turns, which is no recurrence.
-    if (is_calm && policy.progress_of(problem) == Progress::firing)
-      episode.recurrence.note_end_of(problem.code->alert);
-    if (problem.is_headline && problem.severity == Severity::critical)
-      episode.ended_page = std::make_shared<const Problem>(problem);
+    if (is_reported(problem) && has_ended(problem)) note_end(episode, problem, is_calm, policy);
   }
   std::erase_if(episode.problems, has_ended);
-  if (std::ranges::none_of(episode.problems, is_reported)) episode.stay = 0;
-  if (!episode.problems.empty()) return;
-  if (was_reported || episode.calm > kRemembered) episode.failing = episode.blind = episode.postponed = 0;
-  if (episode.calm > kRemembered) episode.longest_gap = 0;
+  if (was_reported && std::ranges::none_of(episode.problems, is_reported)) episode.stay = 0;
+  if (episode.problems.empty() && episode.calm > kRemembered)
+    episode.failing = episode.blind = episode.postponed = episode.longest_gap = episode.stay = 0;
 }
 
 /// Whether the outage clock has run out for this problem, although it has not lasted without a break.
@@ -301,15 +325,9 @@ bool is_due_now(const Episode& episode, const Problem& problem) {
          (episode.recurrence.is_repeated() && is_due_by_clock(episode, problem));
 }
 
-/// The calm for the alert of a problem that has just become due, if that problem is likely to recur.
-double stay_of(const Episode& episode, const Problem& problem) {
-  // These have periods of their own, and each new loss must notify.
-  if (problem.code->impact == Impact::data && problem.code->calm == 0) return 0;
-  if (problem.code->alert.empty()) return 0;
-  if (episode.recurrence.time_since_end_of(problem.code->alert)) return kStayOfReturned;
-  const bool has_added_up = problem.lasted < problem.wait;
-  return has_added_up && (episode.recurrence.is_repeated() || episode.last_gap > kLongGap) ? kStayOfRecurring
-                                                                                           : 0;
+/// A report of a past event has a fixed period, and a problem without an alert cannot return.
+bool has_returned(const Episode& episode, const Code& code) {
+  return code.period == 0 && !code.alert.empty() && episode.recurrence.time_since_end_of(code.alert);
 }
 
 /// The problems whose alerts might report another problem.
@@ -359,7 +377,7 @@ void choose_headline(Episode& episode, const Episodes& all, const Pointers& wide
       problem.stage = hidden_by ? Stage::hidden : is_due ? Stage::reported : Stage::waiting;
       if (is_reported(problem)) {
         note_worse_kind(problem, all);
-        episode.stay = std::max(episode.stay, stay_of(episode, problem));
+        if (has_returned(episode, *problem.code)) episode.stay = kStayOfReturned;
       }
     }
     if (!is_reported(problem) || is_covered) continue;
@@ -440,7 +458,7 @@ void advance(Episodes& episodes, Step step, const Policy& policy) {
   }
   for (auto& [key, episode] : episodes) {
     for (auto& problem : episode.problems) {
-      if (problem.state == State::unknown) apply_judgement(problem, step, policy);
+      if (problem.state == State::unknown) apply_judgement(problem, episodes, step, policy);
       withdraw_if_unsent(problem, policy);
     }
     remove_ended(episode, policy);

@@ -16,12 +16,10 @@ struct Episode {
   double blind = 0;        ///< the same for the time in which the daemon could not see the cluster
   double calm = 0;         ///< since all problems were shown to have ended
   double longest_gap = 0;  ///< between two failures
-  double last_gap = 0;     ///< before the latest failure; not saved
   double stay = 0;         ///< the calm that its alerts need because it recurs, or 0
   double postponed = 0;    ///< for which it has waited for the alert of a cause; not saved
   /// The last page that has ended. Its Alertmanager group outlives it. Not saved.
   std::shared_ptr<const Problem> ended_page = nullptr;
-  bool is_separate = false;    ///< the latest failure owes nothing to the earlier ones; not saved
   Recurrence recurrence = {};  ///< not saved
 };
 using Episodes = std::map<std::pair<Group, Labels>, Episode>;

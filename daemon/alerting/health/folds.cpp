@@ -92,10 +92,11 @@ void Folds::advance_alerts(Episodes& episodes, const Diagnosis& diagnosis, const
                            double elapsed) const {
   for (auto& [key, episode] : episodes) {
     for (auto& problem : episode.problems) {
+      if (problem.is_firing()) continue;
       if (problem.stage != Stage::reported || is_folded(problem, episodes, diagnosis, policy)) {
         problem.progress = Progress::absent;
         problem.pending_for = 0;
-      } else if (problem.progress != Progress::firing) {
+      } else {
         if (problem.progress == Progress::pending) problem.pending_for += elapsed;
         // The alert fires in the round that is nearest to the end of the hold.
         const bool is_due = problem.pending_for + elapsed / 2 >= policy.hold_of(*problem.code);

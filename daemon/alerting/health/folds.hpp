@@ -9,7 +9,7 @@ namespace qw::health {
 
 /// Decides whether the alert of a reported problem fires. A warning about a member is folded while a cause
 /// explains it, and fires once it has not been folded for the `hold` of its code. Unlike an excuse, a fold
-/// does not pause the problem's wait, and it also ends an alert that fires.
+/// does not pause the problem's wait. Neither ends an alert that fires.
 class Folds {
  public:
   /// Call both after advance(), in this order.

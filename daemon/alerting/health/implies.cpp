@@ -22,7 +22,51 @@ struct Implication {
   CodeSet reported, others;
 };
 
+/// A finder drops each of the warnings when it finds one of the worse problems for the same subject.
+struct Escalation {
+  CodeSet warnings, worse;
+};
+
+std::span<const Escalation> escalations() {
+  using enum ProblemCode;
+  static constexpr CodeSet kMemberRequests = {member_writes_failing, member_reads_failing};
+  static constexpr Escalation kEscalations[] = {
+      {.warnings = {quorum_at_risk}, .worse = {quorum_lost, failover_quorum_lost, no_leader}},
+      {.warnings = kMemberRequests,
+       .worse = {alarm_active, quorum_lost, no_leader, commits_hang, writes_failing, reads_failing,
+                 locks_unavailable, shard_alarm_active, slots_unserved, partitions_leaderless,
+                 shards_leaderless, under_min_isr, ranges_unavailable, member_not_serving}},
+      {.warnings = {member_reads_failing}, .worse = {member_writes_failing, link_down}},
+      {.warnings = {member_not_serving}, .worse = {link_down}},
+      {.warnings = {retention_near}, .worse = {retention_overtakes}},
+      {.warnings = {clock_outlier}, .worse = {member_clock_skewed, clocks_apart}},
+      {.warnings = {probing_at_risk}, .worse = {probing_blocked}},
+      {.warnings = {disk_fault}, .worse = {leader_disk_fault}},
+  };
+  return kEscalations;
+}
+
+/// Whether `other` is about the subject of `problem`, or about something that includes it.
+bool includes_subject(const Problem& other, const Problem& problem) {
+  if (problem.target.name.empty()) return other.labels == problem.labels;
+  return std::ranges::all_of(std::array{"scope", "member", "consumer_group", "topic"}, [&](const char* name) {
+    return other.labels.get(name).empty() || other.labels.get(name) == problem.labels.get(name);
+  });
+}
+
 }  // namespace
+
+bool has_worse_forms(const Code& code) {
+  return std::ranges::any_of(escalations(),
+                             [&code](const Escalation& row) { return row.warnings.contains(code); });
+}
+
+bool is_worse_form(const Problem& worse, const Problem& warning) {
+  const auto lists_both = [&](const Escalation& row) {
+    return row.warnings.contains(*warning.code) && row.worse.contains(*worse.code);
+  };
+  return std::ranges::any_of(escalations(), lists_both) && includes_subject(worse, warning);
+}
 
 bool implies(const Code& reported, const Code& other) {
   using enum ProblemCode;

@@ -5,6 +5,9 @@
 /// of codes names the function of the same finder that decides between healthy and unknown.
 namespace qw::health {
 
+/// Calls the judge of the problem's code, unless no member has responded.
+Judgement judge_open_problem(const Problem& open, Survey& survey);
+
 // Each of these is in the file of its finder.
 Judgement judge_outage(const Problem& open, Survey& survey);
 Judgement judge_split(const Problem& open, Survey& survey);
@@ -28,6 +31,8 @@ Judgement judge_by_measurement(const Problem& open, Survey& survey);
 
 /// judge_by_sample() without regard to the age of the probe.
 State state_of_subject(const Problem& open, Survey& survey);
+/// Whether the account has lost a permission since the problem was observed, which may hide its sample.
+bool has_lost_permission(const Problem& open, Survey& survey);
 /// Whether the signals of a new probe cannot show the problem yet, because they compare several rounds.
 bool lacks_history(const Problem& open, const Survey& survey);
 

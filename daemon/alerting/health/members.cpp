@@ -109,11 +109,13 @@ void find_monitoring_gaps(Survey& survey) {
     const auto details = survey.select(metric::kFaultInfo, "part", part);
     std::ranges::replace(part, '_', ' ');
     const auto gap = describe_gap(part, label(sample, "reason"));
-    const auto text =
-        fmt::format("monitoring of {} is incomplete, so related alerts may not fire.{} {}.", part, gap.reason,
+    auto& problem =
+        survey.add(ProblemCode::monitoring_incomplete, sample,
+                   fmt::format("monitoring of {} is incomplete, so related alerts may not fire.", part));
+    problem.text +=
+        fmt::format("{} {}.", gap.reason,
                     details.empty() ? "The target's status page has the details"
                                     : fmt::format("Details: {}", label(details.front(), "reason")));
-    auto& problem = survey.add(ProblemCode::monitoring_incomplete, sample, text);
     problem.first_step = gap.first_step;
     problem.subject = label(sample, "part");
     problem.entry.delay = kLastingGap;

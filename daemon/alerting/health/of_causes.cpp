@@ -7,6 +7,9 @@
 namespace qw::health {
 namespace {
 
+/// Loss is confirmed over a longer time than its ratio covers, so the ratio may be 0.
+constexpr double kLeastStatedLoss = 0.01;
+
 struct CauseWords {
   std::optional<ProblemCode> code;
   std::string effect;
@@ -114,7 +117,12 @@ std::optional<Problem> problem_of(const causes::Cause& cause, bool is_critical, 
     problem.affected.push_back(affected.target);
     problem.witnesses.insert(affected.members.begin(), affected.members.end());
   }
-  problem.text = fmt::format("{}{} {}", cause.summary, wording.effect, describe_affected(cause));
+  problem.text = cause.summary;
+  if (cause.loss >= kLeastStatedLoss) {
+    problem.figures = {"about " + words::percent(cause.loss)};
+    problem.text += fmt::format(" In the last minute, {} of the packets were lost.", problem.figures.front());
+  }
+  problem.text += fmt::format("{} {}", wording.effect, describe_affected(cause));
   problem.first_step = std::move(wording.first_step);
   problem.impact = problem.code->impact;
   return problem;

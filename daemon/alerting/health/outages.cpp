@@ -316,12 +316,13 @@ void find_alarms(Survey& survey) {
     const auto alarm = label(sample, "alarm");
     const auto members = survey.names(survey.select(metric::kAlarmActive, "alarm", alarm, is_positive));
     const auto known = describe_alarm(survey.profile(), alarm);
-    const auto text = fmt::format("the {} alarm is active{}{}. {}", alarm, members.empty() ? "" : " on ",
-                                  words::list(members), known.effect);
-    survey
-        .add(known.is_partial ? ProblemCode::shard_alarm_active : ProblemCode::alarm_active, sample, text,
-             {"member"})
-        .first_step = known.first_step;
+    auto& problem =
+        survey.add(known.is_partial ? ProblemCode::shard_alarm_active : ProblemCode::alarm_active, sample,
+                   fmt::format("the {} alarm is active{}{}.", alarm, members.empty() ? "" : " on ",
+                               words::list(members)),
+                   {"member"});
+    problem.text += fmt::format(" {}", known.effect);
+    problem.first_step = known.first_step;
   }
 }
 
@@ -426,12 +427,12 @@ void find_unavailable_locks(Survey& survey) {
     if (!survey.select(metric::kLockInUse).empty() ||
         !survey.select(survey.metric_of(ProblemCode::slots_unserved), is_positive).empty())
       return;
-    std::string text =
-        "no lock is readable, because of timeouts or server errors. Holders that use the same server as the "
-        "daemon probably cannot renew their locks.";
+    auto& problem =
+        survey.add(ProblemCode::locks_unavailable, sample,
+                   "no lock is readable, because of timeouts or server errors.", {"scope", "reason"});
+    problem.text += " Holders that use the same server as the daemon probably cannot renew their locks.";
     if (const auto details = survey.select(metric::kFaultInfo, "part", "locks"); !details.empty())
-      text += fmt::format(" Details: {}.", label(details.front(), "reason"));
-    auto& problem = survey.add(ProblemCode::locks_unavailable, sample, std::move(text), {"scope", "reason"});
+      problem.text += fmt::format(" Details: {}.", label(details.front(), "reason"));
     problem.subject.clear();
     problem.entry.may_be_routine = true;
     advise(problem, "Read a lock with the system's own client, and check the load on the servers.");
@@ -445,10 +446,8 @@ void find_idle_managers(Survey& survey, ProblemCode code, Survey::Test is_idle, 
   const auto shown = survey.profile().problem(code);
   const auto idle = survey.select(shown.metric, is_idle);
   if (idle.empty() || idle.size() < survey.select(shown.metric).size()) return;
-  survey.add(code, idle.front(),
-             fmt::format("no Sentinel would replace a failed primary.{}",
-                         sentence(survey.names(idle), one, several)),
-             {"member"});
+  survey.add(code, idle.front(), "no Sentinel would replace a failed primary.", {"member"}).text +=
+      sentence(survey.names(idle), one, several);
 }
 
 }  // namespace
@@ -522,6 +521,8 @@ Judgement judge_outage(const Problem& open, Survey& survey) {
   // The write check pauses while there are two leaders.
   if (open.code->id == ProblemCode::writes_failing && !is_served &&
       survey.select(metric::kLeaderClaim, "scope", "", is_positive).size() > 1)
+    return {State::unknown};
+  if (!is_served && has_lost_permission(open, survey) && survey.select(open.metric).empty())
     return {State::unknown};
   // The failure has spread to the whole cluster.
   if (open.is_partial && !survey.select(metric::kServiceOutageSeconds, "operation", "read").empty())

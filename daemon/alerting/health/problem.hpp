@@ -37,10 +37,11 @@ enum class Group : std::uint8_t {
 enum class State : std::uint8_t { failing, unknown, healthy };
 /// Why a subject is unknown.
 enum class Doubt : std::uint8_t {
-  gap,      ///< the cluster responds, but the round says nothing about the subject
-  silence,  ///< the cluster does not respond, or a report of lost data is within its period
-  warm_up,  ///< the signals of a new probe cannot show the problem yet
-  remains,  ///< the symptom is gone, but the backlog behind it has not shrunk
+  gap,          ///< the round says nothing about the subject, or a report of lost data is within its period
+  member_down,  ///< the cluster responds, but the member that could show the subject is down
+  warm_up,      ///< the signals of a new probe cannot show the problem yet
+  remains,      ///< the symptom is gone, but the backlog behind it has not shrunk
+  worse,        ///< its finder reports a worse form of the problem instead
 };
 struct Judgement {
   State state = State::unknown;
@@ -88,7 +89,7 @@ inline const Code& code_of(ProblemCode id) {
 /// For stored names. Null if there is no such code.
 const Code* find_code(std::string_view name);
 
-/// After this much responding time without evidence, the warning about the gap replaces a page.
+/// After this much time without evidence, the warning about a member that is down replaces a page about it.
 inline constexpr Nanoseconds kLongestUnknown = std::chrono::minutes(15);
 
 enum class Stage : std::uint8_t {
@@ -162,6 +163,8 @@ struct Problem {
   std::string metric;                   ///< the metric that shows it
   std::set<std::string> witnesses;      ///< the members that a cause has affected, or the sides of a split
   std::vector<TargetId> affected = {};  ///< the targets of a cause
+  /// The parts that the account could not read while the problem was observed, and so cannot be hiding it.
+  std::set<std::string> denied = {};
   double lasted = 0;              ///< seconds without a break; a finder sets it if the signal knows the start
   bool is_recurring = false;      ///< it has come and gone before it was found
   bool awaits_diagnosis = false;  ///< the next rounds may show that the daemon is isolated
@@ -185,7 +188,7 @@ struct Problem {
   WallTime since;                         ///< the finder of a cause sets the start of its evidence
   WallTime last_observed;
   State state = State::failing;
-  Doubt doubt = Doubt::silence;  ///< of the last round, while it is unknown
+  Doubt doubt = Doubt::gap;  ///< of the last round, while it is unknown
   double wait = 0;
   WaitReason wait_reason = WaitReason::confirmation;
   Stage stage = Stage::waiting;
@@ -194,7 +197,7 @@ struct Problem {
   double pending_for = 0;    ///< the seconds of its hold that have passed
   bool is_headline = false;  ///< it stays reported until all problems that it implies have ended
   double absent = 0;         ///< seconds since it was last observed
-  /// Seconds in which the cluster has responded without evidence, since it was observed.
+  /// Seconds since it was observed in which its member was down, or its backlog remained.
   double unconfirmed = 0;
   /// If it has not been observed since the probe was created: for how many seconds that probe has seen its
   /// subject.

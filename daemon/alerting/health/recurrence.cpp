@@ -9,8 +9,6 @@ constexpr double kRecurrenceWindow = 900;
 constexpr double kShortestOccurrence = 15;
 /// Two reboots are an upgrade and its rollback.
 constexpr std::ptrdiff_t kOccurrencesOfFault = 3;
-/// Between one and two rounds at the default interval. A shorter gap may be an error of measurement.
-constexpr double kShortestRecovery = 7.5;
 constexpr std::size_t kMaxOccurrences = 32;
 
 }  // namespace

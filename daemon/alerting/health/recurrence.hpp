@@ -9,6 +9,8 @@ namespace qw::health {
 
 /// In seconds. With a probe interval and the delivery, a flapping alert still resolves within 90 s.
 inline constexpr double kMaxCalm = 75;
+/// Between one and two rounds at the default interval. A shorter gap may be an error of measurement.
+inline constexpr double kShortestRecovery = 7.5;
 
 /// The last 15 minutes of a problem or a cause that comes and goes. All times are in seconds.
 class Recurrence {

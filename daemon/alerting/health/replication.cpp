@@ -51,8 +51,7 @@ LagPlace locate_lag(Survey& survey, const ReplicaRow& row, bool is_down) {
   if (is_unapplied)
     return {.sentence = " It has received the data, but has not applied it.",
             .first_step =
-                "Check what blocks or slows the replay on the replica: a pause, a lock, a long query or its "
-                "disk. Find out why it was paused before you resume it."};
+                "Check what blocks or slows the replay on the replica: a lock, a long query or its disk."};
   return {.sentence = "",
           .first_step =
               "Check whether the replica's lag is falling. If its replay is paused or blocked, find out why "
@@ -63,7 +62,8 @@ void add_lag(Survey& survey, ProblemCode code, const Sample* sample, const Repli
   const bool is_down = !survey.select(metric::kMemberUp, "member", row.member, is_zero).empty();
   const bool is_paused =
       !survey.select(metric::kPostgresReplayPaused, "member", row.member, is_positive).empty();
-  const auto place = locate_lag(survey, row, is_down);
+  auto place = locate_lag(survey, row, is_down);
+  if (is_paused) place.first_step = "Find out why the replay was paused before you resume it.";
   const std::string precision = row.lower_bound == 1.0 ? "at least" : "about";
   const auto lag = fmt::format("{} {}", precision, words::duration(sample->value));
   auto& problem =
@@ -215,6 +215,13 @@ void find_slots_holding_log(Survey& survey, Memory& memory) {
   }
 }
 
+/// A service that has no leaders does not miss one.
+bool is_leader_missing(Survey& survey, std::string_view scope) {
+  if (!survey.select(metric::kLeaderClaim, "scope", scope, is_positive).empty()) return false;
+  return !survey.select(metric::kLeaderClaim, "scope", scope).empty() ||
+         !survey.select(metric::kLeaderAbsentSeconds, "scope", scope).empty();
+}
+
 }  // namespace
 
 void find_replication_problems(Survey& survey, Memory& memory) {
@@ -229,12 +236,13 @@ Judgement judge_replica_lag(const Problem& open, Survey& survey) {
   const bool is_measured = survey.find(metric::kReplicationLagSeconds, open.labels) != nullptr;
   const auto* const bound = survey.find(metric::kReplicationLagIsLowerBound, open.labels);
   const bool is_lower_bound = bound != nullptr && bound->value > 0 && !std::isinf(threshold);
-  // Without a leader, the lag is absent or only a lower bound, and depends on the members that are missing.
+  // If the leader is missing, the lag is absent or only a lower bound, and depends on the other members.
   auto subject = open.labels;
-  const bool has_leader =
-      !survey.select(metric::kLeaderClaim, "scope", subject.get("scope"), is_positive).empty();
-  if (!has_leader) subject.set("member", "");
-  if (survey.is_unknown(subject, is_measured && (has_leader || !is_lower_bound))) return {State::unknown};
+  const bool lacks_leader = is_leader_missing(survey, subject.get("scope"));
+  if (lacks_leader) subject.set("member", "");
+  if (survey.is_unknown(subject, is_measured && !(lacks_leader && is_lower_bound)) ||
+      (!is_measured && has_lost_permission(open, survey)))
+    return {State::unknown};
   // The bound of a new probe starts at 0, so a stuck replica passes the threshold only after that time.
   if (is_lower_bound) return healthy_after_warm_up(open, threshold + kSignalWindow);
   return healthy_after_warm_up(open, is_measured ? 0 : kSignalWindow);

@@ -35,8 +35,8 @@ void find_unavailable_queues(Survey& survey) {
     const bool is_copy = survey.round().target.system == "nats" && group.contains(' ');
     auto& problem =
         survey.add(ProblemCode::queue_unavailable, sample,
-                   (is_copy ? describe_cut_off_copy(group, topic) : describe_dead_queue(group, topic)) +
-                       survey.reason("The cluster reports these nodes as down:", metric::kMembersDown));
+                   is_copy ? describe_cut_off_copy(group, topic) : describe_dead_queue(group, topic));
+    problem.text += survey.reason("The cluster reports these nodes as down:", metric::kMembersDown);
     problem.subject = name_consumer(group, topic);
     problem.entry.kind = journal::Kind::consumer;
     problem.first_step =
@@ -99,12 +99,14 @@ void find_stopped_clones(Survey& survey) {
 
 void find_missing_names(Survey& survey) {
   for (const auto* sample : survey.select(metric::kDnsNameMissing, is_positive)) {
-    auto text = fmt::format("no resolver returns an address for {}.", words::quoted(label(sample, "name")));
+    auto& problem = survey.add(
+        ProblemCode::name_missing, sample,
+        fmt::format("no resolver returns an address for {}.", words::quoted(label(sample, "name"))));
     for (const auto* info : survey.select(metric::kFaultInfo, "name", label(sample, "name"))) {
       if (label(info, "what") == "dns_name_missing")
-        text += fmt::format(" Details: {}.", label(info, "reason"));
+        problem.text += fmt::format(" Details: {}.", label(info, "reason"));
     }
-    survey.add(ProblemCode::name_missing, sample, std::move(text)).first_step =
+    problem.first_step =
         !survey.down().names.empty()
             ? "Check the DNS servers that do not respond. Then query the authoritative servers for the name."
             : "Query the authoritative servers for the name. If they have no record, create it. Otherwise, "

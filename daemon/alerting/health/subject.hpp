@@ -14,6 +14,7 @@ struct Members {
   std::set<std::string> all;
   Coverage coverage;
   std::set<std::string> faulty_disks;        ///< the hosts whose servers report one in this round
+  std::set<std::string> down;                ///< they refuse connections, or are lost
   std::set<std::string> lost;                ///< their probes time out or have no route
   std::set<std::string> unverified_leaders;  ///< no write check shows that they can write
 };

@@ -85,6 +85,8 @@ class Survey {
     std::vector<std::string> unreachable;
   };
   const Down& down();
+  /// The gaps for which the account lacks a permission.
+  const std::vector<const Warning*>& denials();
   /// " INTRO REASON." from the quorumwatch_fault_info of a metric, for one member or any. May be empty.
   std::string reason(std::string_view intro, std::string_view metric, std::string_view member = {});
   /// ": DETAIL" if the probe reported a text with the sample, such as the server's error message.
@@ -92,8 +94,8 @@ class Survey {
 
   /// Adds a problem with the labels of the sample, except those in `without`. Of several problems with the
   /// same code and labels, the first counts. Its statement is the fault text of the metric if `text` quotes
-  /// that, and otherwise the first sentence. Its first step is that of the system's profile. The reference is
-  /// valid until the next call.
+  /// that, and otherwise `text`, so append further sentences afterwards. Its first step is that of the
+  /// system's profile. The reference is valid until the next call.
   Problem& add(ProblemCode code, const Sample* sample, std::string text,
                std::initializer_list<std::string_view> without = {});
   Problems& found() { return found_; }
@@ -109,6 +111,7 @@ class Survey {
   std::optional<Coverage> coverage_;
   std::map<std::string_view, std::map<std::array<std::string_view, 6>, const Sample*>> by_subject_;
   std::optional<Down> down_;
+  std::optional<std::vector<const Warning*>> denials_;
   std::optional<std::map<std::string_view, std::vector<std::string_view>>> hints_;  ///< by member
   std::optional<std::map<std::pair<const MetricFamily*, std::string>, std::string_view>> details_;
 };

@@ -316,9 +316,7 @@ bool Verdict::on_round(const Round& round) {
   step.observed = std::move(survey.found());
   step.judge = [&](const Problem& problem) -> Judgement {
     if (is_relieved && problem.code->inferred) return {State::healthy};
-    // A restart, or another split brain, makes the signal forget the lost data.
-    if (!round.success || problem.lasted < problem.code->period) return {State::unknown, Doubt::silence};
-    return problem.code->judge(problem, survey);
+    return judge_open_problem(problem, survey);
   };
   const bool is_blind = !round.success && (is_relieved || step.blinding != nullptr);
   std::optional<std::size_t> out_of_service;

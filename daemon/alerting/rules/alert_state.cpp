@@ -47,10 +47,18 @@ std::span<const TargetHealth> targets_of(const DataHealth& health, const std::st
                                   [](const TargetHealth& one) { return std::tie(one.system, one.target); });
 }
 
-/// Adds to the time in which the cluster has responded, and returns whether that has reached the bound.
-bool count_unconfirmed(ActiveAlert& alert, Millis elapsed, const DataHealth& data) {
+/// Adds to the time in which the cluster has responded without the alert's member, and returns whether that
+/// has reached the bound. Events grow old even while all members respond.
+bool count_unconfirmed(ActiveAlert& alert, Millis elapsed, const DataHealth& data, bool is_about_events) {
+  const auto member = alert.labels.get("member");
+  const auto lacks_member = [member](const TargetHealth& target) {
+    return member.empty() ? !target.coverage.unreachable.empty()
+                          : target.coverage.unreachable.contains(member);
+  };
   const auto responded = [](const TargetHealth& target) { return target.coverage.responded; };
-  if (alert.unknown_since && std::ranges::all_of(targets_of(data, alert.system, alert.target), responded))
+  const auto targets = targets_of(data, alert.system, alert.target);
+  if (alert.unknown_since && std::ranges::all_of(targets, responded) &&
+      (is_about_events || std::ranges::any_of(targets, lacks_member)))
     alert.unconfirmed += elapsed;
   return std::chrono::milliseconds(alert.unconfirmed) >= health::kLongestUnknown;
 }
@@ -307,10 +315,12 @@ bool AlertStates::is_unknown(ActiveAlert& alert, DataGap& gap, Millis at, const 
   if (presents_problem(*selectors_)) return alert.is_expired && is_too_new(alert, health.since, at);
   if (!asks_for_absence_) gap.update(at, lacks_data(alert, health, look));
   if (gap.is_open()) {
-    // No page is endless, and the events that a rule counts over a range do not stay recent.
+    // The page about a member that is down is not endless, and the events that a rule counts over a range do
+    // not stay recent.
     const bool is_bounded =
         range_ > 0 || health::severity_of_label(alert.labels.get("severity")) == health::Severity::critical;
-    return !is_bounded || !count_unconfirmed(alert, std::max<Millis>(0, at - updated_.value_or(at)), health);
+    return !is_bounded ||
+           !count_unconfirmed(alert, std::max<Millis>(0, at - updated_.value_or(at)), health, range_ > 0);
   }
   // Not even a rule that asks for absence can say more before we have looked; and what made it true may lie
   // before our start, in history that nobody has any more.

@@ -43,6 +43,7 @@ ActiveAlert pack_problem(const health::Episode& episode, const health::Problem& 
                      {"subject", problem.subject},
                      {"metric", problem.metric},
                      {"witnesses", fmt::to_string(fmt::join(problem.witnesses, "\n"))},
+                     {"denied", fmt::to_string(fmt::join(problem.denied, "\n"))},
                      {"affected", print_targets(problem.affected)},
                      {"impact", std::string(name(problem.impact))},
                      {"reported", problem.is_headline                        ? "headline"
@@ -112,6 +113,9 @@ health::Episode unpack_problem(const ActiveAlert& alert) {
   problem.metric = fields.get("metric");
   for (const auto witness : split(fields.get("witnesses"), '\n')) {
     if (!witness.empty()) problem.witnesses.emplace(witness);
+  }
+  for (const auto part : split(fields.get("denied"), '\n')) {
+    if (!part.empty()) problem.denied.emplace(part);
   }
   for (const auto target : split(fields.get("affected"), '\n')) {
     if (const auto parts = split(target, ' '); parts.size() == 2)

@@ -124,6 +124,18 @@ tests:
       - expr: count by (alertname, severity, target) (ALERTS)
         eval_time: 4m
         exp_samples: []
+  - name: a page does not end the warning about headroom
+    interval: 1m
+    input_series:
+      - {series: 'quorumwatch_headroom_ratio{system="etcd",target="t",member="a",resource="quota"}', values: "0.08x6 0x4 0.9x3"}
+      - {series: 'quorumwatch_problem{system="etcd",target="t",code="alarm_active"}', values: "_x7 2x8"}
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="QuorumwatchHeadroomLow", alertstate="firing"})
+        eval_time: 11m
+        exp_samples: [{labels: "{}", value: 1}]
+      - expr: count(ALERTS{alertname="QuorumwatchHeadroomLow"})
+        eval_time: 13m
+        exp_samples: []
   - name: QuorumwatchHeadroomLow
     interval: 1m
     input_series:

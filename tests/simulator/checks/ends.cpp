@@ -8,6 +8,8 @@ namespace {
 
 /// A new process or probe keeps its alerts until its signals have had time to find the harm again.
 constexpr int kWarmUp = 120;
+/// docs/limits.md: the alert of a problem that has come back after over a minute stays for two.
+constexpr int kLongPause = 60, kCalmAfterLongPause = 120;
 
 /// Whether the daemon, rather than Alertmanager or a new configuration, has ended the alert within the run.
 bool was_resolved(const Audit& audit, const Notice& notice) {
@@ -22,6 +24,13 @@ bool may_be_masked(const Audit& audit, Harm harm) {
   };
   return harm == Harm::outage && audit.allows(Exception::masked_outage_ends) &&
          std::ranges::any_of(audit.scenario().faults, can_mask);
+}
+
+/// Whether the alert's member is down. An alert that names no member may depend on any of them.
+bool is_member_down(const Audit& audit, const Notice& notice, Index cluster, int at) {
+  const auto& unreachable = audit.sight(daemon_of(notice), cluster, at).unreachable;
+  const auto member = member_of(audit.scenario(), notice);
+  return member ? unreachable.test(*member) : unreachable.any();
 }
 
 void check_early_end(Audit& audit, const Duty& duty, const Notice& notice) {
@@ -54,10 +63,14 @@ void check_early_end(Audit& audit, const Duty& duty, const Notice& notice) {
   };
   // Otherwise the alert was about the daemon's view, and not about this harm.
   if (!was_observed_since(notice.began - (duty.promise.onset > 0 ? 0 : duty.promise.most))) return;
-  // Only the time in which the cluster responds counts towards the 15 minutes without evidence.
+  // Only the time in which the cluster responds without the member counts towards the 15 minutes.
+  const auto counts = [&](int at) {
+    return audit.sight(daemon_of(notice), concern.cluster, at).has_response &&
+           is_member_down(audit, notice, concern.cluster, at);
+  };
   int unconfirmed_since = end;
   for (int responded = 0; unconfirmed_since > 0 && responded < kLongPeriod - 60; --unconfirmed_since)
-    responded += audit.sight(daemon_of(notice), concern.cluster, unconfirmed_since).has_response ? 1 : 0;
+    responded += counts(unconfirmed_since) ? 1 : 0;
   const bool is_given_up = !was_observed_since(unconfirmed_since);
   if (is_given_up && notice.saw_no_recovery) return;
   if (may_be_masked(audit, concern.harm) && !is_given_up && !audit.always(notice.began, end, is_observed))
@@ -88,7 +101,7 @@ bool may_expire(const Audit& audit, const Notice& notice, int until) {
                     [&](int at) { return !audit.daemon(daemon_of(notice), at).is_running; });
 }
 
-/// Checks that one page ends after the recovery, and is not endless while its subject is unknown.
+/// Checks that one page ends after the recovery, and is not endless while its member is down.
 class LateEndCheck {
  public:
   LateEndCheck(Audit& audit, const Notice& notice)
@@ -101,8 +114,9 @@ class LateEndCheck {
   void run() {
     const int end = std::min(notice_->ended, audit_->run().length() - kDelivery);
     if (may_expire(*audit_, *notice_, end)) return;
-    const int calm = std::max(duties_.empty() ? kLongestCalm : duties_.front()->promise.ends_within,
-                              may_be_held(*audit_, *notice_) ? kQuietPeriod + window() : 0);
+    const int calm = std::max({duties_.empty() ? kLongestCalm : duties_.front()->promise.ends_within,
+                               has_long_pause() ? kCalmAfterLongPause : 0,
+                               may_be_held(*audit_, *notice_) ? kQuietPeriod + window() : 0});
     const int limit = calm + (3 * audit_->longest_interval()) + 15;
     for (int at = notice_->began, recovered = 0, responding = 0, warm_up = 0, warm_until = 0; at < end;
          ++at) {
@@ -125,7 +139,7 @@ class LateEndCheck {
                            : is_deleted(at) ? "outlasts its deleted subject"
                                             : "outlasts the recovery",
                            *notice_, at);
-      responding += delivers && responds(at) ? 1 : 0;
+      responding += delivers && counts_towards_bound(at) ? 1 : 0;
       if (responding > std::max(calm, kLongPeriod) + kLongestCalm + kDelivery)
         return audit_->add(3, "is endless", *notice_, at);
     }
@@ -134,6 +148,18 @@ class LateEndCheck {
  private:
   /// The loss ratio shows a recovery only after a minute.
   int window() const { return is_one_of(*notice_, {"HeavyPacketLoss", "LinkFault"}) ? 60 : 0; }
+
+  /// Whether the harm has come back after a pause that the probes may have measured as over a minute.
+  bool has_long_pause() const {
+    std::optional<int> last;
+    const int end = std::min(notice_->ended, audit_->run().length());
+    for (int at = std::max(0, notice_->began - kRecurrencePeriod); at < end; ++at) {
+      if (!audit_->has_reason(*notice_, duties_, daemon_, at)) continue;
+      const int pause = at - std::exchange(last, at).value_or(at);
+      if (pause > kLongPause - audit_->probe_delay() && pause <= kQuietPeriod) return true;
+    }
+    return false;
+  }
 
   /// A shared target moves whenever one of the daemons starts, stops or loses its network.
   bool has_new_signals(int at) const {
@@ -182,7 +208,12 @@ class LateEndCheck {
     return true;
   }
 
-  bool responds(int at) const { return for_all_witnesses(at, &Sight::has_response); }
+  /// A partial reply is no evidence, however long it lasts.
+  bool counts_towards_bound(int at) const {
+    if (!for_all_witnesses(at, &Sight::has_response)) return false;
+    return !cluster_ || for_all_witnesses(at, &Sight::is_complete) ||
+           is_member_down(*audit_, *notice_, *cluster_, at);
+  }
   bool shows_recovery(int at) const {
     if ((!cluster_ && audit_->allows(Exception::cause_ends_late)) || has_growing_backlog(at)) return false;
     if (for_all_witnesses(at, &Sight::is_complete)) return true;

@@ -69,7 +69,7 @@ std::vector<Promise> promises_for(const Scenario& scenario, Index cluster) {
      .onset = 30, .most = 60},
     {.harm = replica_lag, .alerts = {"ReplicationLagLong"}, .onset = lag_limit, .least = 30, .most = 30},
 
-    {.harm = clock_offset, .is_page = false, .alerts = {"ClockOutlier", "ClockStepped", "ClockSkewed", "ClocksApart"}, .most = 30},
+    {.harm = clock_offset, .is_page = false, .alerts = {"ClockOutlier", "ClockStepped", "ClockSkewed", "ClocksApart"}, .most = 300},
     {.harm = clock_skew, .alerts = clock_pages, .most = 10},
 
     {.harm = packet_loss, .is_page = false, .alerts = {"PacketLoss", "HeavyPacketLoss", "LinkFault"}, .most = kWindow},

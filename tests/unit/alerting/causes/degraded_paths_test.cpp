@@ -64,9 +64,8 @@ class DegradedPaths : public testing::Test {
 TEST_F(DegradedPaths, ASlowLinkBetweenSitesNamesBothSidesWithoutTheFarDaemons) {
   measure("abc", "abc", Outcome::succeeded);
   measure("abc", "def", Outcome::slow, 0.503, "0.0402");
-  ASSERT_THAT(
-      summaries(),
-      ElementsAre("The network is slow between (a, b, c) and (d, e, f): about 500 ms, usually 40 ms."));
+  ASSERT_THAT(summaries(), ElementsAre("The network is slow between (a, b, c) and (d, e, f). The round-trip "
+                                       "time is about 500 ms, usually 40 ms."));
   EXPECT_EQ(causes_[0].host + causes_[0].peer, "");
   EXPECT_THAT(causes_[0].hosts, ElementsAre("a", "b", "c", "d", "e", "f"));
   EXPECT_FALSE(causes_[0].critical);
@@ -121,7 +120,7 @@ TEST_F(DegradedPaths, ALinkIsNotBlamedForPathsWithDifferentFaults) {
   measure("a", "bc", Outcome::lossy, 0.3);
   measure("a", "d", Outcome::slow, 0.2);
   EXPECT_THAT(summaries(), ElementsAre("The network loses packets between a and (b, c). The network is slow "
-                                       "between a and d: about 200 ms."));
+                                       "between a and d. The round-trip time is about 200 ms."));
 }
 
 TEST_F(DegradedPaths, TheLastPathOfAFaultIsNoNewFault) {
@@ -130,7 +129,7 @@ TEST_F(DegradedPaths, TheLastPathOfAFaultIsNoNewFault) {
   EXPECT_THAT(summaries(), ElementsAre("The network path between a and c loses packets."));
   measure("a", "d", Outcome::slow, 0.2);
   EXPECT_THAT(summaries(), ElementsAre("The network loses packets between a and c. The network is slow "
-                                       "between a and d: about 200 ms."));
+                                       "between a and d. The round-trip time is about 200 ms."));
   observations_.pop_back();
   ASSERT_THAT(summaries(), ElementsAre("The network loses packets between a and c."));
   EXPECT_TRUE(has_several_paths(causes_[0]));

@@ -60,6 +60,18 @@ class Naming : public testing::Test {
   Observations observations_;
 };
 
+TEST_F(Naming, AServerThatClosesConnectionsDoesNotRefuseThem) {
+  probe("a", "b:1", Step::connect, Outcome::refused).detail = "closed";
+  EXPECT_THAT(summaries(), ElementsAre("The toy endpoint b:1 closes connections, but its host b responds."));
+  EXPECT_THAT(findings().at(0).cause.evidence, Contains(HasSubstr("b:1 closes connections")));
+}
+
+TEST_F(Naming, ALossyPathHasItsRatio) {
+  probe("a", "b:1", Step::echo, Outcome::lossy).value = 0.4;
+  probe("a", "c:1", Step::echo, Outcome::succeeded);
+  EXPECT_EQ(findings().at(0).cause.loss, 0.4);
+}
+
 TEST_F(Naming, ARefusalOutweighsTheTimeoutOfAnotherObserverInAnyOrder) {
   probe("a", "b:1", Step::connect, Outcome::timed_out);
   probe("c", "b:1", Step::connect, Outcome::refused);

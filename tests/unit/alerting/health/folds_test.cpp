@@ -73,22 +73,29 @@ TEST_F(Folding, TheAlertOfAnotherCauseFoldsNothing) {
 }
 
 TEST_F(Folding, ACauseFoldsOnlyItsOwnKindOfSymptomOnItsOwnMember) {
-  ASSERT_TRUE(fires_after(310));
   for (const auto& other :
        {Labels{{"kind", "clock"}}, Labels{{"member", "10.0.0.3:2379"}}, Labels{{"target", "c1"}}}) {
     explain(10, other);
-    EXPECT_TRUE(fires_after(5));
+    EXPECT_TRUE(fires_after(310));
+    cluster_.run(1000);
   }
   explain(10);
-  EXPECT_FALSE(fires_after(5));
+  EXPECT_FALSE(fires_after(310));
+}
+
+TEST_F(Folding, ACauseDoesNotEndAWarningThatFires) {
+  ASSERT_TRUE(fires_after(310));
+  explain(10);
+  EXPECT_TRUE(fires_after(60));
 }
 
 TEST_F(Folding, AWarningThatWasMadeAPageIsFoldedOnlyWhileItsMemberIsDown) {
   cluster_.verdict().policy().alerts[&code_of(ProblemCode::member_unanswered)] = {.severity = "critical"};
   explain(10);
   EXPECT_TRUE(fires_after(310));
+  cluster_.run(1000);
   explain(10, {{"cause", "host_unreachable"}});
-  EXPECT_FALSE(fires_after(5));
+  EXPECT_FALSE(fires_after(310));
 }
 
 TEST_F(Folding, AnOverriddenWaitReplacesTheHold) {

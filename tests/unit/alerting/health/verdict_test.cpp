@@ -151,14 +151,14 @@ TEST(Verdict, AnAlertThatRelabellingDropsHidesNothing) {
   EXPECT_THAT(cluster.run(30, kMajorityDown), testing::Contains("NoLeader"));
 }
 
-TEST(Verdict, ARestartKeepsTheWaitAndEndsAPageAtTheFirstHealthyRound) {
+TEST(Verdict, ARestartKeepsTheWaitAndThePage) {
   JudgedCluster cluster("etcd");
   cluster.run(15, kAllDown);
   cluster.restart();
   EXPECT_EQ(cluster.run(5, kAllDown), Alerts()) << "the downtime does not count";
   EXPECT_EQ(cluster.run(5, kAllDown), Alerts{"TargetDown"});
   cluster.restart();
-  EXPECT_EQ(cluster.alerts(), Alerts{"TargetDown"});
+  EXPECT_EQ(cluster.run(20), Alerts{"TargetDown"});
   EXPECT_EQ(cluster.run(5), Alerts());
 }
 

@@ -143,6 +143,15 @@ TEST(RuleEngine, APageThatEndsWithoutEvidenceSaysThatNoRecoveryWasSeen) {
   EXPECT_EQ(resolution("9 stale _x850 0x200"), "");
 }
 
+TEST(RuleEngine, APageStaysWhileItsMemberRespondsOnlyInPart) {
+  Bench bench("  - {alert: A, expr: lag > 5, labels: {severity: critical}}\n");
+  bench.add(R"(lag{system="s",target="t",member="m"} 9 stale)");
+  bench.health.targets = {
+      {.system = "s", .target = "t", .coverage = {.responded = true, .incomplete = {"m"}}}};
+  for (int second = 0; second <= 2000; second += 10) bench.step(second);
+  EXPECT_FALSE(bench.engine.alerts(kStart + 2'000'000, {}).at(0)->ends_at);
+}
+
 TEST(RuleEngine, ASplitBrainResolvesAlthoughAnotherMemberIsUnchecked) {
   Bench bench("  - {alert: A, expr: quorumwatch_split_brain == 1}\n");
   bench.add(R"(quorumwatch_split_brain{system="s",target="t"} 1 stale)");
