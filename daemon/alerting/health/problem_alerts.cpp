@@ -8,7 +8,6 @@
 #include "daemon/alerting/health/subject.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/stable_sort.hpp"
-#include "daemon/core/model/fact_members.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::health {
@@ -57,6 +56,13 @@ std::string describe_effects(const Problem& loss, const Circumstances& circumsta
   return out;
 }
 
+std::string host_unless_in_address(const Problem& problem) {
+  const auto member = problem.labels.get("member");
+  const auto name = member.substr(0, member.rfind(':'));
+  return member == problem.host || name == problem.host || name == "[" + problem.host + "]" ? ""
+                                                                                            : problem.host;
+}
+
 Labels annotations_of(const Problem& problem, const Episode& episode, const Episodes& own,
                       const Circumstances& circumstances) {
   const auto& alert = find_alert(problem.code->alert, problem.code->severity);
@@ -72,8 +78,7 @@ Labels annotations_of(const Problem& problem, const Episode& episode, const Epis
   if (alert.details.contains("members")) out.set("members", shorten(problem.members, kMaxProblemText));
   if (alert.details.contains("sides")) out.set("sides", shorten_lines(problem.sides));
   if (alert.details.contains("effects")) out.set("effects", describe_effects(problem, circumstances));
-  if (alert.details.contains("host"))
-    out.set("host", problem.host == host_of(problem.labels.get("member")) ? "" : problem.host);
+  if (alert.details.contains("host")) out.set("host", host_unless_in_address(problem));
   if (alert.cause == CauseOf::lag) {
     out.set("cause", describe_causes_of_lag(problem, own, circumstances.plain));
   } else if (alert.cause != CauseOf::nothing) {
