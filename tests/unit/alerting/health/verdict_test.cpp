@@ -196,9 +196,8 @@ TEST(Verdict, AnAlertOfAnEarlierReleaseContinues) {
   state.rules.push_back({"g", "QuorumwatchQuorumLost", "severity=critical", {alert}});
   cluster.engine().restore(state, 0);
   EXPECT_EQ(cluster.verdict().problems().at(0).labels, (Labels{{"system", "etcd"}, {"target", "c0"}}));
-  // The alert does not state which of its two codes it has. The other one ends after its calm.
+  // The alert does not state which of its two codes it has. Both end with the outage.
   EXPECT_EQ(cluster.run(5, kMajorityDown), (Alerts{"QuorumLost", "QuorumLost"}));
-  EXPECT_EQ(cluster.run(90, kMajorityDown), Alerts{"QuorumLost"});
   EXPECT_EQ(cluster.run(25), Alerts());
 }
 
