@@ -27,7 +27,8 @@ def alerts():
         for group in yaml.load(file.read_text(encoding="utf-8"), yaml.CSafeLoader)["groups"]:
             for rule in group["rules"]:
                 if "alert" in rule:
-                    hold = {"for": f"{time}s" for code, time in holds if rule["expr"].endswith(f'"{code}"}}) == 2')}
+                    held = [time for code, time in holds if rule["expr"].endswith(f'"{code}"}}) == 2')]
+                    hold = {"for": f"{held[0]}s"} if held else {}
                     yield rule | hold | {"expr": inlined(rule["expr"]), "file": file.name}
                 elif rule["record"].startswith(SCRAPED):
                     sources[rule["record"]] = ""

@@ -41,7 +41,8 @@ constexpr MetricFamily kProblemInfoFamily{
     .name = metric::kProblemInfo,
     .type = MetricType::gauge,
     .help =
-        "The texts of a problem, for annotations. severity is present while its alert is sent. Measurements "
+        "The texts of a problem, for annotations. severity is present while its alert is sent, and for 30 s "
+        "before a warning about a member. Measurements "
         "in text are rounded down, and read \"at least\". The value is "
         "its size, such as a lag in seconds or the number of partitions, or else its age in seconds.",
     .labels =
@@ -159,7 +160,9 @@ RoundPtr Gauges::make(const TargetId& target, const std::optional<Labels>& label
       if ((problem.metric == metric::kProbeSuccess && !problem.code->alert.empty()) ||
           (problem.code->inferred && problem.impact == Impact::blind))
         is_visible = is_visible && problem.state == State::healthy;
-      if (problem.is_firing() && !problem.code->alert.empty() && policy.covers(problem, *problem.code))
+      // The warnings of plain rules are folded under a warning that is about to fire, too.
+      const bool is_sent = problem.stage == Stage::reported && problem.progress != Progress::absent;
+      if (is_sent && !problem.code->alert.empty() && policy.covers(problem, *problem.code))
         of_problem.set("severity", policy.severity_label(*problem.code));
       if (!problem.precision.empty()) of_problem.set("precision", problem.precision);
       of_problem.set("text", stable.text);

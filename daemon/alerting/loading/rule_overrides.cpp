@@ -7,12 +7,12 @@
 #include <utility>
 
 #include "config/problems.hpp"
-#include "daemon/alerting/health/problem.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/notify/notifier.hpp"
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/rules/fingerprint.hpp"
 #include "daemon/alerting/rules/scraped_series.hpp"
+#include "daemon/alerting/rules/shipped_rules.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"

@@ -1,4 +1,5 @@
 #pragma once
+#include "daemon/alerting/health/problem.hpp"
 #include "daemon/alerting/rules/rule_file.hpp"
 
 namespace qw::rules {

@@ -6,7 +6,6 @@
 #include "daemon/alerting/health/verdict.hpp"
 #include "daemon/alerting/rules/alert_texts.hpp"
 #include "daemon/alerting/rules/rule_engine.hpp"
-#include "daemon/core/model/fact_members.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::rules {
@@ -43,9 +42,12 @@ std::map<TargetId, health::PlainAlerts> find_plain_alerts(const RuleEngine& engi
 
 /// " This was observed from mon-1.", unless the daemon is only known by a loopback address.
 std::string describe_observer(const Labels& labels, std::string_view url) {
-  auto address = labels.get(labels.get("node").empty() ? "instance" : "node");
-  const auto host = host_of(address.empty() ? url : address);
-  if (host.empty() || host == "localhost" || host == "::1" || host.starts_with("127.")) return "";
+  auto host = labels.get(labels.get("node").empty() ? "instance" : "node");
+  if (host.empty()) host = url;
+  if (const auto scheme = host.find("://"); scheme != std::string_view::npos) host.remove_prefix(scheme + 3);
+  host = host.substr(0, host.find('/'));
+  if (!host.ends_with(']')) host = host.substr(0, host.rfind(':'));
+  if (host.empty() || host == "localhost" || host == "[::1]" || host.starts_with("127.")) return "";
   return " This was observed from " + std::string(host) + ".";
 }
 
