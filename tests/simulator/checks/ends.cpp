@@ -30,7 +30,13 @@ bool may_be_masked(const Audit& audit, Harm harm) {
 bool is_member_down(const Audit& audit, const Notice& notice, Index cluster, int at) {
   const auto& unreachable = audit.sight(daemon_of(notice), cluster, at).unreachable;
   const auto member = member_of(audit.scenario(), notice);
-  return member ? unreachable.test(*member) : unreachable.any();
+  if (member) return unreachable.test(*member);
+  // The model withholds the offsets of the consumers by letting the probe of their coordinator time out.
+  const auto fails_coordinator = [&](const Fault& fault) {
+    return fault.kind == FaultKind::partial_reply && fault.subject == cluster && fault.is_active(at) &&
+           fault.part != std::to_underlying(Listing::partitions);
+  };
+  return unreachable.any() || std::ranges::any_of(audit.scenario().faults, fails_coordinator);
 }
 
 void check_early_end(Audit& audit, const Duty& duty, const Notice& notice) {
