@@ -22,7 +22,7 @@ from support.paths import LAB
 from support.waiting import until
 
 # What Grafana would put there for this demo, which is scraped each second and has run for some minutes.
-WINDOWS = {"__rate_interval": "15s", "__range": "3m", "__interval": "5s"}
+WINDOWS = {"__rate_interval": "15s", "__range": "3m", "__interval": "15s", "limit": "100"}
 # What returns nothing while all is well, by its place in any dashboard, and the break that it needs.
 NEEDS = {
     "annotation 'Leader changes'": "etcd-kill",
@@ -129,8 +129,8 @@ def hold(prometheus, with_kafka, live):
     queries = [query for query in queries if not query.legend.endswith(" threshold)")]
     # The demo's daemon has no memory limit, and therefore neither of these gauges.
     queries = [query for query in queries if not any(name in query.expression for name in ("_memory_used_bytes{", "_memory_limit_bytes{"))]
-    # These links appear only for the systems that have them. dashboards/live.py checks one.
-    queries = [query for query in queries if "panel 'Details'" not in query.place]
+    # These links and names appear only for the systems that have them. dashboards/live.py checks one of each.
+    queries = [query for query in queries if not any(f"panel '{title}'" in query.place for title in ("Details", "Rows with data"))]
     if not with_kafka:
         queries = [query for query in queries if "_consumer_" not in query.expression and "_kafka_" not in query.expression]
     for place in NEEDS:

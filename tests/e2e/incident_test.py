@@ -114,8 +114,8 @@ def check_daemon(shown):
     ):
         until(lambda words=words: words in pages(), 20, f"the pages to say {words}")
     for query in dashboards.queries("locks", dashboards.load()["locks"]):
-        # The incident configures no thresholds. dashboards/alerts_test.py runs the queries for their lines.
-        if query.legend.endswith(" threshold)"):
+        # The incident configures no thresholds, and the dashboard applies to it. dashboards/alerts_test.py runs these queries.
+        if query.legend.endswith(" threshold)") or query.legend == "none":
             continue
         asked = {
             "query": query.filled({"__rate_interval": "15s"}),

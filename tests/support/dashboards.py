@@ -32,8 +32,12 @@ def panels(board):
 
 
 def has_words(panel):
-    """Whether the panel maps its values to words."""
-    return any(mapping["type"] == "value" for mapping in panel.get("fieldConfig", {}).get("defaults", {}).get("mappings", []))
+    """Whether the panel, or one of its columns, maps values to words."""
+    config = panel.get("fieldConfig", {})
+    mappings = list(config.get("defaults", {}).get("mappings", []))
+    for override in config.get("overrides", []):
+        mappings += [mapping for setting in override["properties"] if setting["id"] == "mappings" for mapping in setting["value"]]
+    return any(mapping["type"] == "value" for mapping in mappings)
 
 
 class Query:
@@ -52,7 +56,7 @@ class Query:
 
 def fill(expression, values=None):
     """Replaces each variable with its entry in `values`, or else with the value of "All"."""
-    known = {"__rate_interval": "1m", "__range": "15m", "__interval": "15s", **(values or {})}
+    known = {"__rate_interval": "1m", "__range": "15m", "__interval": "15s", "limit": "10", **(values or {})}
     return re.sub(r"\$\{?(\w+)(:\w+)?\}?", lambda found: known.get(found[1], ".*"), expression)
 
 

@@ -1,7 +1,7 @@
 // Every query that reads ALERTS. Prometheus lacks that series if a daemon has `rules.scrape_labels` and Prometheus does not
 // evaluate the shipped rules, so each query falls back to the gauges that the daemon always exports.
 // The daemon can be the data source, and accepts 64 regular expressions in a query. The right side of a join therefore omits the variables.
-import { CHOSEN, SITE, labelled, of } from "./query";
+import { SITE, labelled, of } from "./query";
 
 export const TARGET = "cluster, system, target";
 /** Like CHOSEN, but also matches the series about hosts and daemons, which have no target. */
@@ -42,7 +42,7 @@ export const UNLISTED_DAEMONS = unlistedDaemons(ACTIVE);
 export const UNLISTED_TEXT = "Prometheus lacks the ALERTS series. See the status page of the daemon.";
 
 /** The labels that identify an alert. Only an alert that is missing from ALERTS has `code`, in place of its name. */
-export const ALERT_LABELS = ["severity", "alertname", "code", "system", "target", "scope", "member", "consumer_group", "topic"];
+export const ALERT_LABELS = ["severity", "alertname", "code", "system", "target", "scope", "member", "consumer_group", "topic", "host"];
 
 const unnamed = (expression: string, text: string): string => labelled(labelled(expression, "severity", "unknown"), "code", text);
 const distinct = (expression: string): string => `group by (${ALERT_LABELS.join(", ")}) (${expression})`;
@@ -71,11 +71,31 @@ export function otherAlerts(chosen: string, severity: Severity, described: strin
 const REPORTED = `${of("quorumwatch_problem", 'target!=""')} == 2`;
 /** The texts of the reported problems. Another member or consumer group can have a problem with the same code that is still waiting. */
 export const PROBLEMS = `(${of("quorumwatch_problem_info")} and ignoring (text, first_step, severity, precision) ${REPORTED})`;
-const OF_TARGET = `${CHOSEN},target!=""`;
-/** A warning never hides a page. */
-const OTHER_ALERTS = `${otherAlerts(OF_TARGET, "critical", problems("", "critical"))} or ${otherAlerts(OF_TARGET, "warning", REPORTED)}`;
-const UNLISTED = labelled(`${UNLISTED_TARGETS} unless on (${TARGET}) ${problems("", "critical")}`, "text", UNLISTED_TEXT);
-const OF_TARGETS = `label_join(${PROBLEMS} or ${OTHER_ALERTS} or ${UNLISTED}, "reason", " ", "severity", "system", "target")`;
+/** Ranks the series of `expression` by their value, but those that have a page come first. `by` are the labels of the subject. */
+export function pagesFirst(expression: string, ...by: string[]): string {
+  const labels = ["system", "target", ...by];
+  const shared = [...new Set(["job", "cluster", ...labels])].join(", ");
+  return `max by (${labels.join(", ")}) (${expression} + 1e9 and on (${shared}) ${problems("", "critical")} or ${expression})`;
+}
 
-/** One series for each reported problem and each cause. The label `reason` is a sentence. */
-export const INCIDENTS = `count by (reason) (label_join(${OF_TARGETS}, "reason", ": ", "reason", "text") or ${of("quorumwatch_cause_info")})`;
+const CAUSES = of("quorumwatch_cause_info");
+
+/** The targets that have a confirmed problem, and had none in the five minutes before the previous point. */
+const newProblems = (matchers = ""): string =>
+  `${of("quorumwatch_health", matchers)} == 2 unless on (${TARGET}) max_over_time(${of("quorumwatch_health", matchers)}[5m] offset $__interval) == 2`;
+
+/** A cause is often identified after its first symptom, and ends before its last. */
+const NEARBY_CAUSES = `last_over_time(${CAUSES}[4m] offset -2m)`;
+const NEW_CAUSES = `${CAUSES} unless on (cluster, cause, host, peer) last_over_time(${CAUSES}[5m] offset $__interval)`;
+/** Neither an old warning nor an old cause hides an outage or a risk to data. */
+const UNEXPLAINED =
+  `${newProblems()} unless on (${TARGET}) ${NEARBY_CAUSES} or ` +
+  `${newProblems('impact=~"outage|data"')} unless on (${TARGET}) (${NEARBY_CAUSES} unless on (${TARGET}, cause) last_over_time(${CAUSES}[2m] offset 2m))`;
+
+/**
+ * One point at the start of each cause, and of each other target's problems. Marks for whole periods would overlap and hide the graphs.
+ * Texts change while an incident lasts, so `subject` has only names.
+ */
+export const INCIDENTS =
+  `group by (cluster, subject) (label_join(${NEW_CAUSES}, "subject", " ", "cause", "host", "peer") or ` +
+  `label_join(${UNEXPLAINED}, "subject", " ", "system", "target"))`;

@@ -1,17 +1,23 @@
 // What all dashboards share: variables, annotations, links, and how rows are laid out.
 import * as dashboard from "@grafana/grafana-foundation-sdk/dashboard";
-import { ALERT_LABELS, FIRING, INCIDENTS } from "./alerts";
+import { FIRING, INCIDENTS } from "./alerts";
 import { applicability } from "./coverage";
 import { type Panel, SOURCE, link } from "./panels";
-import { SITE, happened } from "./query";
+import { NEW_ELECTIONS, SITE } from "./query";
 
 const TAG = "quorumwatch";
-/** Where the daemon's status page and its runbooks are, unless the viewer says otherwise. The README's `sed` command replaces it. */
+/** The menu carries the selection along, so it lists only the dashboards that can show several targets. */
+const MENU_TAG = "quorumwatch-menu";
+/** Where the daemon's status page and its runbooks are, unless the viewer says otherwise. The chart, Compose and the README's `sed` command replace it. */
 const STATUS_PAGE = "http://quorumwatch:10979";
 
 export interface Row {
   title: string;
   panels: Panel[];
+  /** For rows about one system, and for details. Grafana sends no queries for a collapsed row. */
+  collapsed?: boolean;
+  /** See numbered(). */
+  id?: number;
 }
 
 export interface Board {
@@ -21,8 +27,6 @@ export interface Board {
   /** The questions that it answers. */
   question: string;
   variables?: dashboard.QueryVariableBuilder[];
-  /** Whether the graphs mark incidents. The marks for single alerts are then off by default. */
-  incidents?: boolean;
   /** Whether exactly one system and one target are selected. */
   oneTarget?: boolean;
   /** Whether the dashboard applies to every system. The others say at the top whether they apply to the selection. */
@@ -51,21 +55,43 @@ export function build(board: Board): dashboard.Dashboard {
     .id(null)
     .uid(`quorumwatch-${board.name}`)
     .description(board.question)
-    .tags([TAG])
+    .tags(board.oneTarget ? [TAG] : [TAG, MENU_TAG])
     .readonly()
     .tooltip(dashboard.DashboardCursorSync.Crosshair)
     .time({ from: "now-1h", to: "now" })
     .timezone("browser")
     .refresh("30s")
     .links(links())
-    .variables([...variables(board), ...(board.variables ?? []), statusUrl()])
-    .annotations(annotations(board));
-  if (!board.universal) builder.withPanel(applicability(board.rows.flatMap((row) => row.panels)));
+    .variables([...variables(board), ...(board.variables ?? []), limit(), statusUrl()])
+    .annotations(annotations());
+  if (!board.universal) builder.withPanel(applicability(board.rows));
   for (const row of board.rows) {
-    builder.withRow(new dashboard.RowBuilder(row.title));
+    builder.withRow(new dashboard.RowBuilder(row.title).id(row.id ?? 0));
+    // An odd number of half-width panels would leave a hole.
+    if (row.panels.length % 2 === 1 && row.panels.every((panel) => panel.build().gridPos?.w === 12))
+      for (const panel of row.panels.slice(-3)) panel.span(8);
     for (const panel of row.panels) builder.withPanel(panel);
   }
-  return numbered(builder.build());
+  return collapse(numbered(builder.build()), board.rows);
+}
+
+/** Moves the panels of each collapsed row into that row, and closes the gap that they leave. */
+function collapse(board: dashboard.Dashboard, rows: Row[]): dashboard.Dashboard {
+  const shown: NonNullable<dashboard.Dashboard["panels"]> = [];
+  let row: dashboard.RowPanel | undefined;
+  let shift = 0;
+  for (const panel of board.panels ?? []) {
+    const position = panel.gridPos!;
+    if ("collapsed" in panel) {
+      if (row?.collapsed) shift = position.y - row.gridPos!.y - 1;
+      row = panel;
+      row.collapsed = rows.some(({ title, collapsed }) => title === panel.title && collapsed);
+    }
+    position.y -= shift;
+    if (row?.collapsed && !("collapsed" in panel)) row.panels.push(panel);
+    else shown.push(panel);
+  }
+  return { ...board, panels: shown };
 }
 
 /** Links to a panel use its id. A panel that is added between others sets an id from 100 up, and one that moves sets its old id, so that theirs do not change. */
@@ -96,6 +122,16 @@ function variables(board: Board) {
   ];
 }
 
+function limit() {
+  const values = ["10", "20", "50", "100"];
+  return new dashboard.CustomVariableBuilder("limit")
+    .label("Worst series")
+    .description("Each query of a graph or timeline shows only this many series: those that were the worst in the time range.")
+    .values(values.join(","))
+    .options(values.map((value) => ({ text: value, value, selected: value === values[0] })))
+    .current({ text: values[0], value: values[0] });
+}
+
 function statusUrl() {
   return new dashboard.TextBoxVariableBuilder("status_url")
     .label("Status page")
@@ -105,17 +141,17 @@ function statusUrl() {
 }
 
 /** In a title or text, Grafana prints the name of a missing label. Labels that can be missing are therefore tags. */
-function annotations(board: Board) {
-  const elections = annotation("Leader changes", "blue", `${happened("quorumwatch_leader_elections_total", "", "cause")} > 0`)
+function annotations() {
+  const elections = annotation("Leader changes", "blue", `${NEW_ELECTIONS} > 0`)
     .titleFormat("Election in {{system}} {{target}}")
     .textFormat("Cause: {{cause}}")
     .tagKeys("scope");
-  const incidents = annotation("Incidents", "orange", INCIDENTS).titleFormat("Incident").textFormat("{{reason}}");
-  const alerts = annotation("Firing alerts", "red", `label_join(${FIRING}, "alertname", "", "alertname", "code")`)
+  const incidents = annotation("Incidents", "orange", INCIDENTS).titleFormat("Incident").textFormat("{{subject}}").tagKeys("cluster");
+  const alerts = annotation("Firing alerts", "red", `group by (alertname, severity, system, target) (label_join(${FIRING}, "alertname", "", "alertname", "code"))`)
     .titleFormat("{{alertname}}")
     .textFormat("Severity: {{severity}}")
-    .tagKeys(ALERT_LABELS.filter((label) => !["alertname", "code", "severity"].includes(label)).join(","));
-  return board.incidents ? [elections, incidents, alerts.enable(false)] : [elections, alerts];
+    .tagKeys("system,target");
+  return [elections, incidents, alerts.enable(false)];
 }
 
 function annotation(name: string, colour: string, expression: string) {
@@ -132,7 +168,7 @@ function annotation(name: string, colour: string, expression: string) {
 function links() {
   const others = new dashboard.DashboardLinkBuilder("quorumwatch")
     .type(dashboard.DashboardLinkType.Dashboards)
-    .tags([TAG])
+    .tags([MENU_TAG])
     .asDropdown(true)
     .includeVars(true)
     .keepTime(true);

@@ -1,12 +1,13 @@
 // Tells the viewer which dashboards have data for the selected targets.
 import * as common from "@grafana/grafana-foundation-sdk/common";
 import type * as dashboard from "@grafana/grafana-foundation-sdk/dashboard";
-import { type Panel, type Query, dashboardUrl, link, stat, verdict } from "./panels";
+import { type Panel, type Query, type Word, dashboardUrl, link, stat, verdict } from "./panels";
 import { CHOSEN, of } from "./query";
 
 type Built = dashboard.Panel | dashboard.RowPanel;
 
 const APPLICABILITY_ID = 101;
+const NAMES = new common.VizTextDisplayOptionsBuilder().valueSize(14);
 
 /** 1 if a selected target has a metric that one of these panels displays. */
 function hasData(panels: Built[]): string {
@@ -19,21 +20,26 @@ function hasData(panels: Built[]): string {
   return `group(${terms.join(" or ")})`;
 }
 
-/** One line above the panels, which explains why all of them are empty. */
-export function applicability(panels: Panel[]): Panel {
+/** One line above the panels. It names the rows that have data, because some are collapsed, or says that none has. */
+export function applicability(rows: { title: string; panels: Panel[] }[]): Panel {
+  const built = rows.map(({ panels }) => panels.map((panel) => panel.build()));
+  const reached = `min(max by (system, target) (${of("quorumwatch_probe_success")}))`;
+  // The rows follow the values 0 and 1 of `reached`.
+  const words: Word[] = [
+    [0, "Unknown. There is no data, and a selected target is unreachable.", "text"],
+    [1, "None. This dashboard does not apply to the selected targets.", "blue"],
+    ...rows.map(({ title }, index): Word => [index + 2, title, "text"]),
+  ];
   return verdict(
     {
-      title: "Applies to the selection", width: 24, height: 3,
-      is: "Whether any selected target reports a metric of this dashboard.",
+      title: "Rows with data", width: 24, height: 3,
+      is: "The rows of this dashboard for which a selected target reports a metric.",
       absent: "the daemon is not scraped.",
     },
-    [
-      [1, "Yes", "text"],
-      [2, "No. The selected targets report none of this dashboard's metrics.", "blue"],
-      [3, "Unknown. There is no data, and a selected target is unreachable.", "text"],
-    ],
-    [`${hasData(panels.map((panel) => panel.build()))} or 3 - min(max by (system, target) (${of("quorumwatch_probe_success")}))`, "applies"],
-  ).text(new common.VizTextDisplayOptionsBuilder().valueSize(18)).id(APPLICABILITY_ID);
+    words,
+    ...rows.map(({ title }, index): Query => [`${index + 2} * ${hasData(built[index])}`, title]),
+    [`${reached} unless ${hasData(built.flat())}`, "none"],
+  ).textMode(common.BigValueTextMode.Value).orientation(common.VizOrientation.Vertical).text(NAMES).id(APPLICABILITY_ID);
 }
 
 /** A dashboard, or one panel that is far down a dashboard. */
@@ -46,18 +52,18 @@ export interface Destination {
 /** A link to each destination that has data for the selected target. */
 export function destinations(width: number, all: Destination[]): Panel {
   const links = all.map(({ title, board, panel }) => {
-    const panels = (board.panels ?? []).filter((one) => (panel ? one.title === panel : one.id !== APPLICABILITY_ID));
+    const panels = (board.panels ?? []).flatMap((one): Built[] => ("panels" in one ? one.panels : [one])).filter((one) => (panel ? one.title === panel : one.id !== APPLICABILITY_ID));
     if (panels.length === 0) throw new Error(`${board.uid} has no panel called ${panel}`);
     return { title, query: hasData(panels), url: `${dashboardUrl(board.uid ?? "")}${panel ? `&viewPanel=${panels[0].id}` : ""}` };
   });
   const tiles = stat(
     {
-      title: "Details", unit: "none", width, height: 11,
+      title: "Details", unit: "none", width, height: 8,
       is: "Links to the dashboards and panels that have data for this target.",
       absent: "the target is unreachable, or the daemon is not scraped.",
     },
     ...links.map(({ query, title }): Query => [query, title]),
-  ).textMode(common.BigValueTextMode.Name).orientation(common.VizOrientation.Horizontal).id(102);
+  ).textMode(common.BigValueTextMode.Name).orientation(common.VizOrientation.Horizontal).text(NAMES).id(102);
   for (const { title, url } of links) tiles.overrideByName(title, [{ id: "links", value: [link(title, url, "").build()] }]);
   return tiles;
 }

@@ -1,6 +1,7 @@
 // Panels for measurements whose threshold the user can change. A dashboard cannot know that threshold when it is generated,
 // so a number takes its colour from the firing alert, and a graph reads the threshold from its gauge.
 import { SEVERITIES, type Severity, alerts, problems } from "./alerts";
+import { CODES } from "./codes";
 import { type About, NOT_MONITORED, type Query, asSignal, fixedColour, lines, stat } from "./panels";
 import { CHOSEN, labelled, least, of, worst } from "./query";
 import { type Find, type Rule, SEVERITY_COLOURS } from "./rules";
@@ -25,25 +26,6 @@ const THRESHOLDS: Record<string, Threshold> = {
   QuorumwatchStaleReads: { measurement: "quorumwatch_cassandra_stale_seconds", gauge: "quorumwatch_threshold_stale_reads_seconds" },
 };
 
-/** The verdict's codes for the alerts that colour a number. They keep the colour if Prometheus lacks ALERTS. */
-const CODES: Record<string, string> = {
-  QuorumwatchNoLeader: "no_leader|lock_not_held",
-  QuorumwatchSplitBrain: "split_brain",
-  QuorumwatchReplicationLag: "replication_lag",
-  QuorumwatchReplicationLagLong: "replication_lag_long",
-  QuorumwatchConsumerStopped: "consumer_stopped",
-  QuorumwatchConsumerStalled: "consumer_hung",
-  QuorumwatchConsumerBlocked: "consumer_blocked",
-  QuorumwatchConsumerSlow: "consumer_slow",
-  QuorumwatchConsumerLagging: "consumer_lagging",
-  QuorumwatchConsumerLagLong: "consumer_lag_long",
-  QuorumwatchRetentionOvertakes: "retention_overtakes|retention_near",
-  QuorumwatchClockSkewed: "member_clock_skewed",
-  QuorumwatchClocksApart: "clocks_apart",
-  QuorumwatchPacketLoss: "packet_loss",
-  QuorumwatchHeavyPacketLoss: "heavy_packet_loss",
-};
-
 /** The alerts that mean that a consumer is behind. The lag warning is not sent for a consumer that has a more specific alert. */
 export const CONSUMER_ALERTS = ["ConsumerLagging", "ConsumerLagLong", "ConsumerStopped", "ConsumerStalled", "ConsumerBlocked", "ConsumerSlow"];
 
@@ -60,6 +42,7 @@ export interface Judged extends About {
 function evidence({ judges, matchers = "" }: Judged, severity: Severity): string {
   const chosen = `${CHOSEN}${matchers && ","}${matchers}`;
   const terms = [alerts(chosen, severity, `alertname=~"${judges.map((rule) => rule.name).join("|")}"`)];
+  // The verdict's codes keep the colour if Prometheus lacks ALERTS.
   const codes = judges.flatMap((rule) => CODES[rule.name] ?? []);
   if (codes.length > 0) terms.push(problems(`${chosen},code=~"${codes.join("|")}"`, severity));
   return `(${terms.join(" or ")})`;

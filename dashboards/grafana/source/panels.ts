@@ -7,6 +7,7 @@ import { PanelBuilder as StatBuilder } from "@grafana/grafana-foundation-sdk/sta
 import { PanelBuilder as StatesBuilder } from "@grafana/grafana-foundation-sdk/statetimeline";
 import { PanelBuilder as TableBuilder } from "@grafana/grafana-foundation-sdk/table";
 import { PanelBuilder as LinesBuilder } from "@grafana/grafana-foundation-sdk/timeseries";
+import { LIST_LENGTH, TABLE_SIZE, highest, lowIsBad, lowest, mostChanged, selectedBy, worstCells, worstFew } from "./limits";
 import { of } from "./query";
 import { type Rule, countThresholds, thresholds } from "./rules";
 
@@ -43,6 +44,14 @@ export interface About {
   decimals?: number;
   /** Whether what is below 0 is as usual as what is above. */
   signed?: boolean;
+  /** For a ratio whose limit is far below its usual values. */
+  logarithmic?: boolean;
+  /** If there are too many series, this aggregation selects those of all queries. It is highest for the worst. See limits.ts. */
+  rankedBy?: string;
+  /** Whether the first query selects the series of the others too, such as the thresholds of its lines. */
+  paired?: boolean;
+  /** Whether the series that changed are the interesting ones, because no value is bad. */
+  changes?: boolean;
 }
 
 /** An expression, and how its series are called. */
@@ -55,22 +64,46 @@ const COLOURED_CELL: common.TableColoredBackgroundCellOptions = {
   mode: common.TableCellBackgroundDisplayMode.Basic,
 };
 
+/** Grafana 12.2 moved this option. */
+const WRAPPED = [{ id: "custom.cellOptions", value: { type: "auto", wrapText: true } }, { id: "custom.wrapText", value: true }];
+
 const LABEL_COLUMNS = {
   matcher: { id: "byType", options: "string" },
   properties: [
     // With another unit, the name "007" would be formatted as the number 7.
     { id: "unit", value: "string" },
-    { id: "mappings", value: [] },
-    // Grafana shows the text for an empty panel in each empty cell too.
-    { id: "noValue", value: "-" },
+    // Grafana would show the text for an empty panel in each empty cell too, and put it into links.
+    { id: "noValue", value: "" },
+    ...WRAPPED,
   ],
 };
-const VALUE_COLUMNS = { matcher: { id: "byType", options: "number" }, properties: [{ id: "custom.cellOptions", value: COLOURED_CELL }] };
+
+/** From Grafana 12.4, an override adds to the panel's value mappings and cannot remove them. A table therefore has mappings only in overrides. */
+const colouredCells = (valueMappings: dashboard.ValueMapping[]): dashboard.DynamicConfigValue[] => [
+  { id: "custom.cellOptions", value: COLOURED_CELL },
+  { id: "mappings", value: valueMappings },
+];
+
+const STATE_COLUMN = [{ id: "custom.width", value: 120 }, { id: "custom.align", value: "center" }];
+/** The least height of a graph's axis. For values that are all 0, Grafana would draw it up to 100, which reads 10,000% for a ratio. */
+const AXIS_HEIGHTS: Record<string, number> = { percentunit: 0.01, s: 0.001 };
+const LIMITED = "The variable `Worst series` limits the number of series.";
 
 export const NO_YES: Word[] = [[0, "no", "green"], [1, "YES", "red"]];
 
-/** One number each, as it is now. */
+/** One number, as it is now. If the legend names a label, the panel is a list of the worst few. */
 export function stat(about: About, ...queries: Query[]): StatBuilder {
+  if (!queries.some(([, legend]) => /\{\{(?!severity)/.test(legend))) return numbers(about, queries);
+  return numbers(
+    { height: 5, ...about, is: `${about.is} The list has the worst ${LIST_LENGTH}.` },
+    queries.map(([expr, legend]) => [worstFew(expr, about.rankedBy), legend]),
+  )
+    .textMode(common.BigValueTextMode.ValueAndName)
+    .orientation(common.VizOrientation.Horizontal)
+    .text(new common.VizTextDisplayOptionsBuilder().titleSize(14).valueSize(18));
+}
+
+function numbers(about: About, queries: Query[]): StatBuilder {
   return dressed(new StatBuilder(), { width: 4, height: 4, ...about })
     .targets(queries.map(([expr, legend], index) => query(expr, legend, index).instant()))
     .colorScheme(scheme(dashboard.FieldColorModeId.Thresholds))
@@ -78,6 +111,7 @@ export function stat(about: About, ...queries: Query[]): StatBuilder {
     .reduceOptions(new common.ReduceDataOptionsBuilder().calcs(["lastNotNull"]).values(false))
     .graphMode(common.BigValueGraphMode.None)
     .colorMode(common.BigValueColorMode.Value)
+    .text(new common.VizTextDisplayOptionsBuilder().valueSize(24))
     .textMode(common.BigValueTextMode.Auto);
 }
 
@@ -94,35 +128,59 @@ export function asSignal(panel: StatBuilder, words: Word[] = []): StatBuilder {
   return panel.mappings([...mappings([...words, [-1, "not monitored", "text"]]), missing("text")]).noValue(UNKNOWN);
 }
 
+/** Range queries for only the worst series. `top` selects them by an expression's own values. */
+function rangeQueries(about: About, queries: Query[], top: (expression: string) => string): DataqueryBuilder[] {
+  const limited = (expr: string): string =>
+    about.rankedBy ? selectedBy(expr, about.rankedBy, highest) : `(${expr}) and ${(about.changes ? mostChanged : top)(about.paired ? queries[0][0] : expr)}`;
+  return queries.map(([expr, legend], index) => query(limited(expr), legend, index).range());
+}
+
 /** Lines over time. A gap is what was not known. */
 export function lines(about: About, ...queries: Query[]): LinesBuilder {
-  const panel = dressed(new LinesBuilder(), about)
-    .targets(queries.map(([expr, legend], index) => query(expr, legend, index).range()))
+  const top = (expr: string): string => (lowIsBad(expr) ? lowest(expr) : highest(about.signed ? `abs(${expr})` : expr));
+  const panel = dressed(new LinesBuilder(), { ...about, is: `${about.is} ${LIMITED}` })
+    .targets(rangeQueries(about, queries, top))
+    .axisSoftMax(AXIS_HEIGHTS[about.unit ?? ""] ?? 1)
     .colorScheme(scheme(dashboard.FieldColorModeId.PaletteClassic))
-    .lineWidth(1)
+    .lineWidth(2)
     .fillOpacity(0)
     .showPoints(common.VisibilityMode.Never)
     .spanNulls(false)
     .legend(legend())
     .tooltip(tooltip());
-  if (!about.signed) panel.axisSoftMin(0);
-  if (about.alerts?.length)
-    panel.thresholdsStyle(new common.GraphThresholdsStyleConfigBuilder().mode(common.GraphThresholdsStyleMode.Dashed));
+  if (about.logarithmic) panel.scaleDistribution(new common.ScaleDistributionConfigBuilder().type(common.ScaleDistribution.Log).log(10));
+  else if (!about.signed) panel.axisSoftMin(0);
+  if (about.alerts?.length) {
+    // A line has the colour of the range above it, unless that is transparent. A lower limit would otherwise be green.
+    const steps = thresholds(about.alerts).map((step, index) => (index > 0 && step.color === "green" ? { ...step, color: "transparent" } : step));
+    panel
+      .thresholds(new dashboard.ThresholdsConfigBuilder().mode(dashboard.ThresholdsMode.Absolute).steps(steps))
+      .thresholdsStyle(new common.GraphThresholdsStyleConfigBuilder().mode(common.GraphThresholdsStyleMode.Dashed));
+  }
   return panel;
 }
 
-/** How often something happened between two points: a minute or more, as windows overlap by one scrape and would count twice. */
+/** How often something happened between two points. Simultaneous events are stacked, and the legend names only what happened. */
 export function bars(about: About, ...queries: Query[]): LinesBuilder {
-  return lines(about, ...queries)
+  return lines({ decimals: 0, ...about }, ...queries)
     .interval("1m")
     .drawStyle(common.GraphDrawStyle.Bars)
-    .fillOpacity(70);
+    .barAlignment(common.BarAlignment.Before)
+    .stacking(new common.StackingConfigBuilder().mode(common.StackingMode.Normal).group("A"))
+    .lineWidth(0)
+    .fillOpacity(80)
+    .withOverride({
+      matcher: { id: "byValue", options: { reducer: "allIsZero", op: "gte", value: 0 } },
+      properties: [{ id: "custom.hideFrom", value: { legend: true, tooltip: true, viz: false } }],
+    });
 }
 
-/** A strip for each series, whose colour and word is its state. */
+/** A strip for each series, whose colour and word is its state. The states that are furthest from the green one count as the worst. */
 export function states(about: About, words: Word[], ...queries: Query[]): StatesBuilder {
-  return dressed(new StatesBuilder(), about)
-    .targets(queries.map(([expr, legend], index) => query(expr, legend, index).range()))
+  const [good] = words.find(([, , color]) => color === "green") ?? [0];
+  return dressed(new StatesBuilder(), { ...about, is: `${about.is} ${LIMITED}` })
+    .targets(rangeQueries(about, queries, (expr) => highest(`abs((${expr}) - ${good})`)))
+    .perPage(10)
     .mappings(mappings(words.map(([value, text, color]) => [value, text, color === "text" ? GREY : color])))
     // In the mode "thresholds", Grafana replaces each value with its threshold range and ignores the mappings.
     .colorScheme(fixed(GREY))
@@ -136,40 +194,52 @@ export function states(about: About, words: Word[], ...queries: Query[]): States
     .tooltip(tooltip());
 }
 
+function tableOf(about: About, ...expressions: string[]): TableBuilder {
+  return dressed(new TableBuilder(), about)
+    .targets(expressions.map((expression, index) => query(expression, "", index).instant().format(PromQueryFormat.Table)))
+    .colorScheme(fixed("transparent"))
+    .withOverride(LABEL_COLUMNS);
+}
+
+const sortedBy = (field: string, desc = false): dashboard.DataTransformerConfig => ({ id: "sortBy", options: { sort: [{ field, desc }] } });
+
+function arranged(order: string[], names: Record<string, string>, hidden: string[] = []): dashboard.DataTransformerConfig {
+  return {
+    id: "organize",
+    options: {
+      excludeByName: Object.fromEntries(["Time", ...hidden].map((name) => [name, true])),
+      indexByName: Object.fromEntries(order.map((name, index) => [name, index])),
+      renameByName: { cluster: "site", ...names },
+    },
+  };
+}
+
+const limitedRows = (about: About): About => ({ ...about, is: `${about.is} The table has at most ${TABLE_SIZE} rows.` });
+
 /** A line for each series, with the labels in `columns`; its value is of no interest. */
 export function table(about: About, columns: string[], expression: string): TableBuilder {
-  return dressed(new TableBuilder(), about)
-    .targets([query(expression, "", 0).instant().format(PromQueryFormat.Table)])
-    .withOverride(LABEL_COLUMNS)
-    .withTransformation({
-      id: "organize",
-      options: {
-        excludeByName: { Time: true, Value: true },
-        indexByName: Object.fromEntries(columns.map((name, index) => [name, index])),
-        renameByName: {},
-      },
-    });
+  return tableOf(limitedRows(about), `topk(${TABLE_SIZE}, ${expression})`)
+    .minWidth(100)
+    .withTransformation(sortedBy(columns[0]))
+    .withTransformation(arranged(columns, {}, ["Value"]));
+}
+
+/** A line for each series, with the highest value first. */
+export function measurements(about: About, title: string, columns: string[], expression: string): TableBuilder {
+  return tableOf(limitedRows(about), `topk(${TABLE_SIZE}, ${expression})`)
+    .withTransformation(sortedBy("Value", true))
+    .withTransformation(arranged([...columns, "Value"], { Value: title }));
 }
 
 /** A line for each series, with the highest value first. The value is shown as a coloured word, and the last column takes the spare width. */
 export function ranking(about: About, words: Word[], columns: string[], expression: string): TableBuilder {
-  const panel = dressed(new TableBuilder(), about)
-    .targets([query(expression, "", 0).instant().format(PromQueryFormat.Table)])
-    .mappings(mappings(words))
-    .colorScheme(fixed("transparent"))
+  const panel = tableOf(limitedRows(about), `topk(${TABLE_SIZE}, ${expression})`)
     .noValue(UNKNOWN)
-    .withOverride(LABEL_COLUMNS)
-    .withOverride(VALUE_COLUMNS)
-    .withTransformation({ id: "sortBy", options: { sort: [{ field: "Value", desc: true }] } })
-    .withTransformation({
-      id: "organize",
-      options: {
-        excludeByName: { Time: true },
-        indexByName: Object.fromEntries(["Value", ...columns].map((name, index) => [name, index])),
-        renameByName: { Value: "state", cluster: "site" },
-      },
-    });
-  for (const name of ["Value", ...columns.slice(0, -1)]) panel.overrideByName(name, [{ id: "custom.width", value: 105 }]);
+    .withTransformation(sortedBy("Value", true))
+    .withTransformation(arranged(["Value", ...columns], { Value: "state" }))
+    .overrideByName("state", [...colouredCells(mappings(words)), ...STATE_COLUMN]);
+  for (const name of columns.slice(0, -1))
+    panel.overrideByName(name, [{ id: "custom.width", value: ["cluster", "system"].includes(name) ? 115 : 210 }]);
   return panel;
 }
 
@@ -185,49 +255,59 @@ export interface Column {
 export function valueColumns(about: About, columns: Column[]): TableBuilder {
   // Grafana names the value of each query after its refId.
   const fields = columns.map((_, index) => `Value #${refId(index)}`);
-  const panel = dressed(new TableBuilder(), about)
-    .targets(columns.map(({ expression }, index) => query(expression, "", index).instant().format(PromQueryFormat.Table)))
-    .mappings(mappings(columns[0].words))
-    .colorScheme(fixed("transparent"))
+  const panel = tableOf(about, ...columns.map(({ expression }) => expression))
     .noValue(UNKNOWN)
-    .withOverride(LABEL_COLUMNS)
-    .withOverride(VALUE_COLUMNS)
+    .minWidth(100)
     .withTransformation({ id: "merge", options: {} })
-    .withTransformation({ id: "sortBy", options: { sort: [{ field: fields[0], desc: true }] } })
-    .withTransformation({
-      id: "organize",
-      options: {
-        excludeByName: { Time: true },
-        indexByName: Object.fromEntries([fields[0], "cluster", "system", "target", ...fields.slice(1)].map((name, index) => [name, index])),
-        renameByName: { cluster: "site", ...Object.fromEntries(columns.map(({ title }, index) => [fields[index], title])) },
-      },
-    });
-  for (const { title, words, unit } of columns.slice(1))
-    panel.overrideByName(title, [{ id: "mappings", value: mappings(words) }, ...(unit ? [{ id: "unit", value: unit }] : [])]);
+    .withTransformation(sortedBy("target"))
+    .withTransformation(sortedBy(fields[0], true))
+    .withTransformation(
+      arranged([fields[0], "cluster", "system", "target", ...fields.slice(1)], Object.fromEntries(columns.map(({ title }, index) => [fields[index], title]))),
+    )
+    .overrideByName("target", [{ id: "custom.width", value: 210 }])
+    .overrideByName(columns[0].title, STATE_COLUMN);
+  for (const { title, words, unit } of columns)
+    panel.overrideByName(title, [...colouredCells(mappings(words)), ...(unit ? [{ id: "unit", value: unit }] : [])]);
   return panel;
 }
 
+export interface Axes {
+  /** The label of the rows, and that of the columns. */
+  row: string;
+  column: string;
+  /** The header of the first column. By default, it is `row`. */
+  header?: string;
+  /** The most columns, or all their names in order. With names, the rows are sorted by their highest value, and otherwise by name. */
+  columns: number | string[];
+}
+
+function cells(about: About, axes: Axes, valueMappings: dashboard.ValueMapping[], expression: string): TableBuilder {
+  const { row, column, header = row } = axes;
+  const names = Array.isArray(axes.columns) ? axes.columns : undefined;
+  const columns = names?.length ?? Number(axes.columns);
+  const corner = `${row}\\${column}`;
+  const rank = about.rankedBy ?? expression;
+  const rows = Math.floor(TABLE_SIZE / columns);
+  return tableOf(
+    { ...about, is: `${about.is} The table has the worst ${rows} rows${names ? "" : ` and ${columns} columns`}.` },
+    worstCells(expression, rank, row, rows, column, columns),
+  )
+    .minWidth(100)
+    .withOverride({ matcher: { id: "byType", options: "number" }, properties: [...colouredCells(valueMappings), { id: "noValue", value: "-" }, { id: "custom.align", value: "center" }, { id: "custom.wrapHeaderText", value: true }] })
+    .withOverride({ matcher: { id: "byType", options: "string" }, properties: [{ id: "displayName", value: header }, { id: "custom.width", value: 210 }] })
+    .withTransformation(names ? sortedBy("Value", true) : sortedBy(column))
+    .withTransformation({ id: "groupingToMatrix", options: { rowField: row, columnField: column, valueField: "Value", emptyValue: "null" } })
+    .withTransformation(names ? arranged([corner, ...names], {}) : sortedBy(corner));
+}
+
 /** A cell for each pair of two labels. The colour only compares the cells, so it must not suggest good or bad. */
-export function matrix(about: About, row: string, column: string, expression: string): TableBuilder {
-  return dressed(new TableBuilder(), about)
-    .targets([query(expression, "", 0).instant().format(PromQueryFormat.Table)])
-    .colorScheme(scheme(dashboard.FieldColorModeId.ContinuousBlues))
-    .mappings([missing("transparent")])
-    .noValue(UNKNOWN)
-    .withOverride(LABEL_COLUMNS)
-    .withOverride(VALUE_COLUMNS)
-    .withTransformation({
-      id: "groupingToMatrix",
-      options: { rowField: row, columnField: column, valueField: "Value", emptyValue: "null" },
-    });
+export function matrix(about: About, axes: Axes, expression: string): TableBuilder {
+  return cells(about, axes, [missing("transparent")], expression).colorScheme(scheme(dashboard.FieldColorModeId.ContinuousBlues));
 }
 
 /** The same with a word and its colour in each cell. */
-export function grid(about: About, words: Word[], row: string, column: string, expression: string): TableBuilder {
-  return matrix(about, row, column, expression)
-    .mappings(mappings(words))
-    .colorScheme(fixed("transparent"))
-    .noValue("-");
+export function grid(about: About, words: Word[], axes: Axes, expression: string): TableBuilder {
+  return cells(about, axes, mappings(words), expression);
 }
 
 /** A histogram over time. `expression` gives the increase of each bucket. */
@@ -249,7 +329,7 @@ function dressed<P extends Panel>(panel: P, about: About): P {
     .description(`${about.is}\n\nAbsent: ${about.absent}`)
     .datasource(SOURCE)
     .span(about.width ?? 12)
-    .height(about.height ?? 8)
+    .height(about.height ?? 9)
     .noValue(EMPTY)
     .thresholds(new dashboard.ThresholdsConfigBuilder().mode(dashboard.ThresholdsMode.Absolute).steps(steps))
     .links([...(about.more ? [drillDown(about.more)] : []), ...[...new Set([...alerts, ...(counts ? [counts] : []), ...runbooks])].map(runbook)]);
@@ -288,6 +368,11 @@ function fixed(color: string): dashboard.FieldColorBuilder {
   return scheme(dashboard.FieldColorModeId.Fixed).fixedColor(color);
 }
 
+/** Red below 0, and green from 1. Whether 0 is a fault depends on the size of the cluster. */
+export const SPARE_VOTERS = new dashboard.ThresholdsConfigBuilder()
+  .mode(dashboard.ThresholdsMode.Absolute)
+  .steps([{ value: null, color: "red" }, { value: 0, color: "text" }, { value: 1, color: "green" }]);
+
 export function fixedColour(color: string): dashboard.DynamicConfigValue {
   return { id: "color", value: fixed(color).build() };
 }
@@ -295,9 +380,8 @@ export function fixedColour(color: string): dashboard.DynamicConfigValue {
 function legend() {
   return new common.VizLegendOptionsBuilder()
     .showLegend(true)
-    .displayMode(common.LegendDisplayMode.Table)
-    .placement(common.LegendPlacement.Bottom)
-    .calcs(["lastNotNull", "max"]);
+    .displayMode(common.LegendDisplayMode.List)
+    .placement(common.LegendPlacement.Bottom);
 }
 
 function tooltip() {
@@ -311,6 +395,13 @@ function runbook(rule: Rule): dashboard.DashboardLinkBuilder {
 /** Keeps the time range and the selection. */
 export function dashboardUrl(uid: string): string {
   return `/d/${uid}?\${__url_time_range}&\${__all_variables}`;
+}
+
+/** Opens one cluster. `labels` is Grafana's name for the labels of what was clicked. */
+export function clusterLink(labels: "__data.fields" | "__field.labels"): dashboard.DashboardLinkBuilder {
+  const selection = ["cluster", "system", "target"].map((name) => `var-${name}=\${${labels}.${name}:percentencode}`).join("&");
+  const kept = "${datasource:queryparam}&${job:queryparam}&${limit:queryparam}&${status_url:queryparam}&${__url_time_range}";
+  return link("Cluster dashboard", `/d/quorumwatch-cluster?${selection}&${kept}`, "");
 }
 
 function drillDown(name: string): dashboard.DashboardLinkBuilder {

@@ -32,12 +32,42 @@ export function least(expression: string, ...by: string[]): string {
   return `min by (${apart(expression, by)}) (${expression})`;
 }
 
-/** How often it happened between two points of the graph; `family` is a counter. */
-export function happened(family: string, more: string, ...by: string[]): string {
-  return worst(`increase(${of(family, more)}[$__rate_interval])`, ...by);
+/** The last value of a counter at the previous point of the graph. The window bridges failed scrapes and probes. */
+const before = (counter: string): string => `last_over_time(${counter}[15m] offset $__interval)`;
+
+/**
+ * The exact increase of a counter since the previous point of the graph, or its value after a reset.
+ * increase() would extrapolate, and its windows overlap or leave gaps unless the scrape interval fits the step.
+ */
+export function increments(counter: string): string {
+  const now = `last_over_time(${counter}[15m])`;
+  return `${now} - ${before(counter)} >= 0 or ${now} < ${before(counter)}`;
 }
 
-/** The same for the whole time that the dashboard shows. */
+/** How often it happened between two points of the graph; `family` is a counter. */
+export function happened(family: string, more: string, ...by: string[]): string {
+  return worst(increments(of(family, more)), ...by);
+}
+
+const ELECTIONS = of("quorumwatch_leader_elections_total");
+const ELECTION_LABELS = "cluster, system, target, scope, cause";
+
+/**
+ * The elections between two points of the graph. Daemons that share a target count the same election, but may be scraped
+ * on different sides of a point. The result is therefore 0 unless the highest of their counts has changed.
+ */
+export const NEW_ELECTIONS = worst(
+  `0 * (max by (${ELECTION_LABELS}) (${ELECTIONS}) == max by (${ELECTION_LABELS}) (${before(ELECTIONS)} and ${ELECTIONS})) ` +
+    `or max by (${ELECTION_LABELS}) (${increments(ELECTIONS)})`,
+  "cause",
+);
+
+/** The part of a clock's offset that its error bound cannot explain. */
+export function provedOffset(offset: string, bound: string): string {
+  return `clamp_min(abs(${offset}) - ${bound}, 0)`;
+}
+
+/** How often it happened in the whole time that the dashboard shows. */
 export function happenedInAll(family: string, more: string, ...by: string[]): string {
   return worst(`increase(${of(family, more)}[$__range])`, ...by);
 }

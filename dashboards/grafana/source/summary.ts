@@ -1,8 +1,8 @@
 // The first screen of the overview and of the dashboard for one cluster.
 import { PROBLEMS, type Severity, TARGET, UNLISTED_DAEMONS, UNLISTED_TARGETS, UNLISTED_TEXT, WITH_DAEMONS, alerts, otherAlerts, problems } from "./alerts";
 import { CONSUMER_ALERTS, judgedSignal, skewedClockColours } from "./judged";
-import { NOT_MONITORED, NO_YES, type Panel, type Word, asSignal, link, ranking, stat, verdict } from "./panels";
-import { CHOSEN, labelled, of, worst } from "./query";
+import { NOT_MONITORED, NO_YES, type Panel, type Word, asSignal, clusterLink, link, ranking, stat, verdict } from "./panels";
+import { CHOSEN, labelled, of, provedOffset, worst } from "./query";
 import type { Find } from "./rules";
 
 export const STATES: Word[] = [
@@ -20,12 +20,12 @@ const reasons = (chosen: string, severity: Severity): string =>
 
 const LEVELS = `${of("quorumwatch_health")} or 1 - ${of("quorumwatch_probe_success")}`;
 
-/** The place in STATES of each target. */
+/** The place in STATES of each target. A target has no alert of its own if a cause explains its problems. */
 export const states = (chosen: string): string =>
   [
     `4 * group by (${TARGET}) (${problems(chosen, "critical")} or ${alerts(chosen, "critical")})`,
     `3.5 * ${unlisted(chosen)}`,
-    `2 * group by (${TARGET}) (${problems(chosen, "warning")} or ${alerts(chosen, "warning")})`,
+    `2 * group by (${TARGET}) (${problems(chosen, "warning")} or ${alerts(chosen, "warning")} or ${of("quorumwatch_cause_info")})`,
     `max by (${TARGET}) (${LEVELS})`,
   ].join(" or ");
 
@@ -47,13 +47,22 @@ const incidents = (chosen: string): string =>
 export const ROUND_TRIPS =
   `${of("quorumwatch_member_rtt_seconds")} or min by (${TARGET}, instance, member) (${of("quorumwatch_rtt_seconds", 'system=~"nodes"')})`;
 
+export const SPLIT = `${of("quorumwatch_split_brain", 'kind=~"unfenced|identity"')} or 0.5 * ${of("quorumwatch_split_brain_unchecked")}`;
+export const SPLIT_WORDS: Word[] = [...NO_YES, [0.5, "unknown", "orange"]];
+export const CLOCK_OFFSETS = provedOffset(of("quorumwatch_clock_offset_seconds", 'source="all"'), of("quorumwatch_clock_bound_seconds", 'source="all"'));
+
+const UNREAD = `${of("quorumwatch_consumer_status", 'status=~"parked|unsubscribed"')} == 1`;
+/** A topic that its group is not expected to read counts as 0. */
+export const CONSUMER_LAG =
+  `${of("quorumwatch_consumer_lag_seconds")} unless on (job, ${TARGET}, consumer_group, topic) (${UNREAD}) or 0 * ${of("quorumwatch_consumer_lag_seconds")}`;
+
 /** `withDaemons` includes the alerts about hosts and daemons, which have no target. */
-export function summary(rule: Find, withDaemons: boolean, incidentsWidth: number): Panel[] {
+export function summary(rule: Find, withDaemons: boolean): Panel[] {
   const chosen = withDaemons ? WITH_DAEMONS : CHOSEN;
   return [
     verdict(
       {
-        title: "Health", width: 6,
+        title: "Health", width: 3,
         is: "The worst state of the selection. An unconfirmed problem has not alerted yet. PROBLEM means that the severity is unknown, because Prometheus lacks the ALERTS series.",
         absent: "the daemon is not scraped.",
         runbooks: [rule("DaemonNotScraped")],
@@ -68,14 +77,14 @@ export function summary(rule: Find, withDaemons: boolean, incidentsWidth: number
         absent: "no selected target has elections, or none is reachable.",
         width: 3, alerts: [rule("SplitBrain")], runbooks: [rule("ClusterIdentitySplit"), rule("MembersOfAnotherCluster")], more: "split-brain",
       },
-      [`max(${of("quorumwatch_split_brain", 'kind=~"unfenced|identity"')} or 0.5 * ${of("quorumwatch_split_brain_unchecked")}) or ${NOT_MONITORED}`, "split brain"],
-    ), [...NO_YES, [0.5, "unknown", "orange"]]),
+      [`max(${SPLIT}) or ${NOT_MONITORED}`, "split brain"],
+    ), SPLIT_WORDS),
     judgedSignal(
       {
         title: "Unplanned elections", unit: "short", decimals: 0,
         is: "Unplanned and failed elections of the worst target in the last 15 minutes. Counted from epoch differences, so none are missed between probes.",
         absent: "no selected target has elections, or the daemon has just started.",
-        width: 3, judges: [rule("UnplannedElections"), rule("ElectionStorm")], more: "leader-elections",
+        width: 4, judges: [rule("UnplannedElections"), rule("ElectionStorm")], more: "leader-elections",
       },
       [`max(sum by (instance, system, target, scope) (increase(${of("quorumwatch_leader_elections_total", 'cause=~"unplanned|failed"')}[15m])))`, "elections"],
     ),
@@ -84,7 +93,7 @@ export function summary(rule: Find, withDaemons: boolean, incidentsWidth: number
         title: "Max replication lag", unit: "s",
         is: "Time since the leader passed the position of its slowest replica.",
         absent: "no selected target has replicas, or no leader has been probed yet.",
-        width: 3, judges: [rule("ReplicationLag"), rule("ReplicationLagLong")], more: "replication-lag",
+        width: 4, judges: [rule("ReplicationLag"), rule("ReplicationLagLong")], more: "replication-lag",
       },
       [`max(${of("quorumwatch_replication_lag_seconds")})`, "lag"],
     ),
@@ -111,21 +120,24 @@ export function summary(rule: Find, withDaemons: boolean, incidentsWidth: number
         title: "Max round-trip time", unit: "s",
         is: "Round-trip time of the slowest path between two members, as the servers or a mesh measure it. It is not the response time that the daemon observes.",
         absent: "no selected target reports it, and no mesh covers the hosts of its members.",
-        width: 3, judges: [rule("RoundTripSlow")], more: "round-trip",
+        width: 4, judges: [rule("RoundTripSlow")], more: "round-trip",
       },
       [`max(${ROUND_TRIPS})`, "round trip"],
     ),
-    ranking(
-      {
-        title: "Current incidents", width: incidentsWidth, height: 11,
-        is: "Each reported problem, each other alert and each known cause, with the worst first. The text links to the daemon's list of incidents.",
-        absent: "the daemon is not scraped.",
-        runbooks: ["HostUnreachable", "HostPartitioned", "LinkFault", "DiskFault", "HostClockSkewed", "MonitorIsolated", "ProbingBlocked"].map(rule),
-      },
-      STATES, ["cluster", "system", "target", "text"], incidents(chosen),
-    ).overrideByName("text", [
-      { id: "links", value: [link("Incidents", "${status_url:raw}/incident/", "").targetBlank(true).build()] },
-      { id: "custom.cellOptions", value: { type: "auto", wrapText: true } },
-    ]),
   ];
+}
+
+/** The dashboard for one cluster needs no columns for its name. */
+export function currentIncidents(rule: Find, withDaemons: boolean): Panel {
+  const panel = ranking(
+    {
+      title: "Current incidents", width: withDaemons ? 24 : 19, height: withDaemons ? 9 : 8,
+      is: "Each reported problem, each other alert and each known cause, with the worst first. The state links to the daemon's list of incidents.",
+      absent: "the daemon is not scraped.",
+      runbooks: ["HostUnreachable", "HostPartitioned", "LinkFault", "DiskFault", "HostClockSkewed", "MonitorIsolated", "ProbingBlocked"].map(rule),
+    },
+    STATES, ["cluster", "system", "target", "text"], incidents(withDaemons ? WITH_DAEMONS : CHOSEN),
+  ).overrideByName("state", [{ id: "links", value: [link("Incidents", "${status_url:raw}/incident/", "").targetBlank(true).build()] }]);
+  if (withDaemons) return panel.overrideByName("target", [{ id: "links", value: [clusterLink("__data.fields").build()] }]);
+  return panel.withTransformation({ id: "organize", options: { excludeByName: { system: true, target: true } } });
 }

@@ -149,7 +149,8 @@ SCENARIOS["signals"] = [
     sample("quorumwatch_probe_success", 0, system="etcd", target="down"),
     sample("quorumwatch_split_brain", 0, kind="unfenced", **MAIN),
     sample("quorumwatch_replication_lag_seconds", 12, **REPLICA),
-    sample("quorumwatch_clock_offset_seconds", -2, source="all", **REPLICA),
+    sample("quorumwatch_clock_offset_seconds", -2.5, source="all", **REPLICA),
+    sample("quorumwatch_clock_bound_seconds", 0.5, source="all", **REPLICA),
     *(sample(f"quorumwatch_{name}", 0.015, **REPLICA) for name in ("rtt_seconds", "rtt_p99_seconds")),
 ]
 # A graph, its measurement and threshold gauge, their labels, and the colour of the threshold's line.
@@ -238,6 +239,16 @@ def claims(*values):
 
 SCENARIOS |= {
     "two pages": [*SPLIT, alert("SplitBrain", "critical", **MAIN), alert("ConsumerLagLong", "critical", **BILLING)],
+    "dead host": [
+        *daemon(1, outage=2),
+        *problem("no_leader", "critical", "No primary.", **MAIN),
+        *(sample("quorumwatch_cause_info", 1, cause="host_unreachable", host="node-1", **one) for one in (MAIN, OTHER)),
+    ],
+    "many old groups and one page": [
+        *lag(12),
+        *problem("consumer_stopped", "critical", "billing has stopped.", **BILLING),
+        *(one for number in range(8) for one in lag(7200, consumer_group=f"old-{number}")),
+    ],
     "lagging replica": [*daemon(1, degraded=2), alert("ReplicationLag", "warning", **REPLICA)],
     "one leader": [*daemon(0), *claims(1, 0), sample("quorumwatch_leaders", 1, **MAIN)],
     "election": [*daemon(0, outage=1), *claims(0, 0), sample("quorumwatch_leaders", 0, **MAIN)],
@@ -329,7 +340,7 @@ class MissingAlerts(unittest.TestCase):
         scenario = "five threshold alerts"
         rows = [" ".join(row.split()[:3]) for row in SHOWN.rows(scenario, "overview", "Clusters")]
         self.assertEqual(rows, ["PROBLEM redis main", "healthy etcd other"])
-        self.assertEqual(SHOWN.rows(scenario, "cluster", "Current incidents"), [f"PROBLEM redis main {MISSING}"])
+        self.assertEqual(SHOWN.rows(scenario, "cluster", "Current incidents", target="main"), [f"PROBLEM {MISSING}"])
 
     def test_the_graphs_of_every_dashboard_mark_the_page(self):
         for board in SHOWN.boards:
@@ -337,7 +348,7 @@ class MissingAlerts(unittest.TestCase):
                 marks = SHOWN.items("split", board, "Firing alerts", "annotation")
                 self.assertIn(("split_brain", "Severity: critical [redis] [main]"), [mark[:2] for mark in marks])
         (mark,) = SHOWN.items("five threshold alerts", "overview", "Incidents", "annotation")
-        self.assertEqual(mark.text.strip(), f"redis main: {MISSING}")
+        self.assertEqual(mark.text, "redis main [five threshold alerts]")
 
     def test_every_query_that_reads_alerts_has_a_fallback(self):
         for name, board in SHOWN.boards.items():
@@ -450,7 +461,17 @@ class Lists(unittest.TestCase):
                 rows = SHOWN.rows(scenario, "overview", "Current incidents")
                 self.assertCountEqual([row.partition(" redis main ")[2] for row in rows], texts)
                 marks = SHOWN.items(scenario, "overview", "Incidents", "annotation")
-                self.assertCountEqual([" ".join(mark.text.partition(": ")[2].split()) for mark in marks], texts)
+                self.assertEqual([mark.text for mark in marks], [f"redis main [{scenario}]"])
+
+    def test_a_cause_and_its_symptoms_are_one_mark(self):
+        marks = SHOWN.items("dead host", "overview", "Incidents", "annotation")
+        self.assertEqual([mark.text.split()[:2] for mark in marks], [["host_unreachable", "node-1"]])
+
+    def test_a_list_has_the_pages_before_longer_lags(self):
+        for board, title in (("overview", "Slowest consumers"), ("consumer-lag", "Oldest unconsumed message")):
+            with self.subTest(board):
+                shown = SHOWN.stat("many old groups and one page", board, title)
+                self.assertEqual(shown, [("12 s", "red")] + [("2 hours", "text")] * 4)
 
     def test_a_risk_to_data_comes_before_the_other_pages(self):
         first, *others = SHOWN.rows("data and outage", "overview", "Current incidents")
@@ -486,15 +507,15 @@ class Navigation(unittest.TestCase):
 
     def test_a_dashboard_says_at_the_top_whether_it_applies(self):
         def answer(scenario, board):
-            ((text, _),) = SHOWN.stat(scenario, board, "Applies to the selection")
-            return text.partition(".")[0]
+            return [text.partition(".")[0] for text, _ in SHOWN.stat(scenario, board, "Rows with data")]
 
         for board in SHOWN.boards.keys() - {"overview", "cluster", "self"}:
             with self.subTest(board):
                 first = SHOWN.boards[board]["panels"][0]
-                self.assertEqual((first["title"], first["gridPos"]["y"]), ("Applies to the selection", 0))
-                self.assertEqual(answer("kafka", board), "Yes" if board == "consumer-lag" else "No")
-                self.assertEqual(answer("unreachable", board), "Unknown")
+                self.assertEqual((first["title"], first["gridPos"]["y"]), ("Rows with data", 0))
+                rows = ["Current state", "Kafka brokers", "Lag and status"] if board == "consumer-lag" else ["None"]
+                self.assertEqual(answer("kafka", board), rows)
+                self.assertEqual(answer("unreachable", board), ["Unknown"])
 
 
 if __name__ == "__main__":

@@ -157,7 +157,7 @@ class Panels(unittest.TestCase):
                     series(0.001, member="b", instance="y"),
                 )
                 self.assertEqual(cells["a / member\\instance"], ("a", ""))
-                self.assertEqual(cells["a / y"], ("unknown", "transparent"))
+                self.assertEqual(cells["a / y"], ("-", "transparent"))
                 self.assertEqual(cells["b / y"][0], text)
                 self.assertNotEqual(cells["b / y"][1], "red", "the highest value of a healthy network is not a fault")
 
@@ -178,7 +178,7 @@ class Panels(unittest.TestCase):
         )
         self.assertEqual(
             [item.text for item in items],
-            ["critical", "warning", "QuorumwatchNoLeader", "QuorumwatchLoopLag", "007", "-"],
+            ["critical", "warning", "QuorumwatchNoLeader", "QuorumwatchLoopLag", "007", ""],
         )
         self.assertEqual(items[2].links, [f"{STATUS_URL}/runbooks/QuorumwatchNoLeader"])
 
@@ -186,10 +186,7 @@ class Panels(unittest.TestCase):
         for board in ("overview", "cluster"):
             # A row of the grid is 38 pixels high.
             panels = [p for p in dashboards.panels(BOARDS[board]) if p["gridPos"]["y"] + p["gridPos"]["h"] <= 16]
-            if board == "overview":
-                self.assertEqual(panels.pop(0)["title"], "Clusters")
-            else:
-                self.assertEqual(panels[7]["title"], "Current incidents")
+            self.assertEqual(panels[7]["title"], "Clusters" if board == "overview" else "Current incidents")
             self.assertEqual([panel["type"] for panel in panels[:7]], ["stat"] * 7)
             for panel in panels[1:7]:
                 self.assertEqual(self.shown(panel, series(-1)), [("not monitored", "text")])
@@ -201,9 +198,18 @@ class Panels(unittest.TestCase):
             [("CRITICAL", "red"), ("cause", "blue"), ("warning", "orange"), ("split", ""), ("host", ""), ("lag", "")],
         )
 
+    def test_no_table_replaces_a_label_with_a_state(self):
+        for name, panel in every_panel("table"):
+            with self.subTest(name):
+                labels = dict.fromkeys(("system", "member", "host", "row", "impact", "column", "instance"), "0")
+                items = self.items(panel, series(1, **labels))
+                self.assertIn("0", [item.text for item in items])
+
     def test_a_cluster_links_to_its_dashboard(self):
-        items = self.items(find("overview", "Clusters", "table"), series(0, system="etcd", target="eu/main"))
-        self.assertIn("/d/quorumwatch-cluster?var-system=etcd&var-target=eu%2Fmain&", items[-1].links[0])
+        items = self.items(
+            find("overview", "Clusters", "table"), series(0, cluster="eu", system="etcd", target="eu/main")
+        )
+        self.assertIn("/d/quorumwatch-cluster?var-cluster=eu&var-system=etcd&var-target=eu%2Fmain&", items[-1].links[0])
 
     def test_a_leader_links_to_its_target(self):
         items = self.items(

@@ -5,6 +5,7 @@ import urllib.parse
 
 from support import dashboards
 
+# A multiple of the step, so that the subqueries of the graphs see the samples.
 NOW = 1_700_000_000
 
 
@@ -34,7 +35,7 @@ class Scenarios:
     def items(self, scenario, board, title, kind, **variables):
         """The items of a panel, or of an annotation if `kind` is "annotation"."""
         assert scenario in self.scenarios, scenario
-        board, variables = self.boards[board], {"cluster": scenario, **variables}
+        board, variables = self.boards[board], {"cluster": scenario, "__interval": "20s", **variables}
         if kind == "annotation":
             (annotation,) = (one for one in board["annotations"]["list"] if one["name"] == title)
             return self.display.annotation(annotation, self._query(annotation["expr"], variables))
@@ -51,7 +52,4 @@ class Scenarios:
         for item in self.items(scenario, board, title, "table", **variables):
             columns.setdefault(item.name.rpartition(" / ")[2], []).append(item.text)
         columns.pop("cluster", None)
-        return [
-            " ".join(word for word in " ".join(row).split() if word != "-")
-            for row in zip(*columns.values(), strict=True)
-        ]
+        return [" ".join(" ".join(row).split()) for row in zip(*columns.values(), strict=True)]

@@ -68,7 +68,7 @@ class EveryNode(Watching):
         isolated.expect_alert("QuorumLost", "observed from ")
         isolated.expect_text("accepts writes while cut off from the majority")
         panels = [
-            query.filled({})
+            query.filled({"__range": "1m", "__interval": "1s"})
             for query in dashboards.queries("split-brain", dashboards.load()["split-brain"])
             if "_leader_isolated{" in query.expression or "_leader_unfenced{" in query.expression
         ]

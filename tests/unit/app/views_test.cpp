@@ -42,8 +42,14 @@ promql::ExprPtr overview_query(std::string_view title) {
   std::ifstream file(fmt::format("{}/dashboards/grafana/overview.json", test::source_dir()));
   const auto dashboard = boost::json::parse(std::string(std::istreambuf_iterator<char>(file), {}));
   std::string query;
-  for (const auto& panel : dashboard.at("panels").as_array()) {
-    if (panel.at("title").as_string() == title) query = panel.at("targets").at(0).at("expr").as_string();
+  const auto search = [&](const boost::json::value& panels) {
+    for (const auto& panel : panels.as_array()) {
+      if (panel.at("title").as_string() == title) query = panel.at("targets").at(0).at("expr").as_string();
+    }
+  };
+  search(dashboard.at("panels"));
+  for (const auto& row : dashboard.at("panels").as_array()) {
+    if (const auto* collapsed = row.as_object().if_contains("panels")) search(*collapsed);
   }
   for (const std::string_view variable : {"$cluster", "$job", "$system", "$target"}) {
     while (query.contains(variable)) query.replace(query.find(variable), variable.size(), ".*");

@@ -1,7 +1,7 @@
 import { type Board, choice } from "../board";
 import { judged, skewedClockColours } from "../judged";
-import { type Word, bars, lines, stat, states } from "../panels";
-import { SITE, happened, of, stateOf, worst } from "../query";
+import { type Word, bars, lines, measurements, stat, states } from "../panels";
+import { SITE, happened, increments, of, provedOffset, stateOf, worst } from "../query";
 import type { Find } from "../rules";
 
 const STATES = ["proved_in_sync", "cannot_prove", "proved_skewed"];
@@ -29,7 +29,7 @@ export const clockSkew = (rule: Find): Board => ({
       panels: [
         judged(
           {
-            title: "Skewed clocks", unit: "short", decimals: 0, width: 6,
+            title: "Skewed clocks", unit: "short", decimals: 0, width: 12,
             is: "Members of each target whose clock offset from the quorumwatch host is confirmed to exceed the system's tolerance. The count is orange if the offsets are too small to page.",
             absent: "no member of the target reports its time.",
             ...skewedClockColours(rule, HERE), judges: [rule("ClockSkewed")], neutral: false,
@@ -39,7 +39,7 @@ export const clockSkew = (rule: Find): Board => ({
         ),
         stat(
           {
-            title: "Unverified clocks", unit: "short", decimals: 0, width: 6,
+            title: "Unverified clocks", unit: "short", decimals: 0, width: 12,
             is: "Members whose clock cannot be shown to be in sync or skewed, because the error bound is wider than the tolerance or the member is unreachable.",
             absent: "no member of the target reports its time.",
             runbooks: [rule("ClockUnproved")],
@@ -48,7 +48,7 @@ export const clockSkew = (rule: Find): Board => ({
         ),
         stat(
           {
-            title: "Clock outliers", unit: "short", decimals: 0, width: 6,
+            title: "Clock outliers", unit: "short", decimals: 0, width: 12,
             is: "Members whose clock is confirmed to differ from the clocks of most members by more than the warning threshold. Without a majority, the reference is the clock of the quorumwatch host or of another member.",
             absent: "no member of the target reports its time.",
             counts: rule("ClockOutlier"),
@@ -57,7 +57,7 @@ export const clockSkew = (rule: Find): Board => ({
         ),
         stat(
           {
-            title: "Skewed quorumwatch hosts", unit: "short", decimals: 0, width: 6,
+            title: "Skewed quorumwatch hosts", unit: "short", decimals: 0, width: 12, height: 5,
             is: "Daemons whose own clock is confirmed to differ from the clocks of most members by more than the warning threshold. The offsets that these daemons report include their own error.",
             absent: "no target has two members that report their time.",
             counts: rule("OwnClockOutlier"),
@@ -81,35 +81,37 @@ export const clockSkew = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Offset from the quorumwatch host", unit: "s", signed: true, height: 9,
-            is: "The true offset is between the two lines, which are the measured offset minus and plus its error bound. Positive means ahead. An interval that contains 0 does not indicate skew.",
+            title: "Offset from the quorumwatch host (at least)", unit: "s", signed: true,
+            is: "The measured offset, reduced by its error bound. Positive means ahead. At 0, the clock may be correct, and the panel Error bound shows how wrong it could be.",
             absent: "the member does not report its time or is unreachable.",
             runbooks: [rule("ClockSkewed")],
           },
-          [everyDaemon(`${OFFSET} - ${BOUND}`, "member"), `{{instance}} ${MEMBER} at least`],
-          [everyDaemon(`${OFFSET} + ${BOUND}`, "member"), `{{instance}} ${MEMBER} at most`],
+          // Adding 0 turns -0 into 0.
+          [everyDaemon(`sgn(${OFFSET}) * ${provedOffset(OFFSET, BOUND)} + 0`, "member"), `{{instance}} ${MEMBER}`],
         ),
         lines(
           {
-            title: "Largest skew within a target", unit: "s",
-            is: "Lower and upper bound of the largest difference between any two members' clocks. The quorumwatch host's clock does not affect it.",
+            title: "Largest skew within a target (at least)", unit: "s",
+            is: "Lower bound of the largest difference between any two members' clocks. The quorumwatch host's clock does not affect it.",
             absent: "fewer than two members report their time.",
             runbooks: [rule("ClocksApart")],
           },
-          [worst(of("quorumwatch_clock_skew_seconds"), "bound"), "{{system}} {{target}} {{bound}}"],
+          [worst(of("quorumwatch_clock_skew_seconds", 'bound="lower"')), "{{system}} {{target}}"],
         ),
-        lines(
+        measurements(
           {
             title: "Tolerance", unit: "s",
             is: "The offset at which the system is affected, according to its clock profile. An offset beyond the warning threshold raises a warning. An offset beyond the critical threshold pages, or beyond 5 minutes if the profile has none. The clock state uses the critical threshold, or the warning threshold if there is no other.",
             absent: "no member of the target reports its time.",
           },
-          [worst(of("quorumwatch_clock_limit_seconds"), "profile", "severity"), "{{system}} {{target}} {{profile}} {{severity}}"],
+          "tolerance", ["system", "target", "profile", "severity"],
+          worst(of("quorumwatch_clock_limit_seconds"), "profile", "severity"),
         ),
       ],
     },
     {
       title: "Clock events and measurement quality",
+      collapsed: true,
       panels: [
         bars(
           {
@@ -119,7 +121,7 @@ export const clockSkew = (rule: Find): Board => ({
             alerts: [rule("ClockStepped"), rule("WallClockJumped")],
           },
           [happened("quorumwatch_clock_steps_total", HERE, "member", "direction"), `${MEMBER} {{direction}}`],
-          [`max by (instance) (increase(quorumwatch_wall_clock_jumps_total{${SITE}}[$__rate_interval]))`, "{{instance}} quorumwatch host"],
+          [`max by (instance) (${increments(`quorumwatch_wall_clock_jumps_total{${SITE}}`)})`, "{{instance}} quorumwatch host"],
         ),
         states(
           {
@@ -151,6 +153,7 @@ export const clockSkew = (rule: Find): Board => ({
     },
     {
       title: "Time sources and self-reported values",
+      collapsed: true,
       panels: [
         states(
           {
@@ -167,7 +170,7 @@ export const clockSkew = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Offset from chronyd sources", unit: "s", signed: true,
+            title: "Offset from chronyd sources", unit: "s", signed: true, rankedBy: everyDaemon(`abs(${SOURCE_OFFSET})`, "member", "peer"),
             is: "How far the chronyd host's clock is ahead of each source at the last sample. The two lines show chronyd's own error estimate.",
             absent: "no member is probed with the chrony protocol, or the source is unreachable.",
             runbooks: [rule("ClockUnsynchronised")],

@@ -1,11 +1,12 @@
 import type { Dashboard } from "@grafana/grafana-foundation-sdk/dashboard";
+import { pagesFirst } from "../alerts";
 import type { Board } from "../board";
 import { type Destination, destinations } from "../coverage";
 import { linesWithThresholds } from "../judged";
 import { lines, states } from "../panels";
 import { least, of, worst } from "../query";
 import type { Find } from "../rules";
-import { summary } from "../summary";
+import { currentIncidents, summary } from "../summary";
 
 /** Every dashboard with details, and the panels of single systems that their titles do not suggest. */
 function everyDestination(details: Map<string, Dashboard>): Destination[] {
@@ -21,11 +22,10 @@ export const cluster = (rule: Find, details: Map<string, Dashboard>): Board => (
   name: "cluster",
   title: "Cluster",
   question: "Is this cluster healthy, and which member is at fault?",
-  incidents: true,
   oneTarget: true,
   universal: true,
   rows: [
-    { title: "$system $target", panels: [...summary(rule, false, 18), destinations(6, everyDestination(details))] },
+    { title: "$system $target", panels: [...summary(rule, false), currentIncidents(rule, false), destinations(5, everyDestination(details))] },
     {
       title: "Members",
       panels: [
@@ -41,7 +41,7 @@ export const cluster = (rule: Find, details: Map<string, Dashboard>): Board => (
         ),
         states(
           {
-            title: "Leadership claims", width: 8, more: "leader-elections",
+            title: "Leadership claims", width: 8, more: "leader-elections", changes: true,
             is: "Whether each member reports that it is the leader.",
             absent: "the target has no elections, or the member is unreachable.",
           },
@@ -65,7 +65,7 @@ export const cluster = (rule: Find, details: Map<string, Dashboard>): Board => (
       panels: [
         linesWithThresholds(
           {
-            title: "Replication lag", unit: "s", width: 8, more: "replication-lag",
+            title: "Replication lag", unit: "s", width: 8, more: "replication-lag", paired: true,
             is: "Time since the leader passed the position of each replica.",
             absent: "the target has no replicas, or no leader has been probed yet.",
             judges: [rule("ReplicationLag"), rule("ReplicationLagLong")],
@@ -78,6 +78,7 @@ export const cluster = (rule: Find, details: Map<string, Dashboard>): Board => (
             is: "Age of the oldest unconsumed message of each consumer group or queue.",
             absent: "the target has no consumers, or is unreachable.",
             judges: [rule("ConsumerLagging"), rule("ConsumerLagLong")],
+            rankedBy: pagesFirst(of("quorumwatch_consumer_lag_seconds"), "consumer_group", "topic"),
           },
           ["consumer_group", "topic"], "{{consumer_group}} {{topic}}",
         ),

@@ -1,3 +1,4 @@
+import { pagesFirst } from "../alerts";
 import { type Board, choice } from "../board";
 import { CONSUMER_ALERTS, judged, linesWithThresholds } from "../judged";
 import { type Word, bars, lines, stat, states } from "../panels";
@@ -7,6 +8,8 @@ import type { Find } from "../rules";
 const HERE = 'consumer_group=~"$consumer_group"';
 const BY = ["consumer_group", "topic"];
 const GROUP = "{{target}} {{consumer_group}} {{topic}}";
+const LAG = of("quorumwatch_consumer_lag_seconds", HERE);
+const LATEST = pagesFirst(LAG, ...BY);
 /** From the best to the worst, as the daemon ranks them. */
 const STATUSES: [string, string][] = [
   ["ok", "green"], ["parked", "text"], ["unsubscribed", "text"], ["recreated", "blue"], ["uncommitted", "text"], ["unknown", "text"], ["leaderless", "orange"], ["slow", "orange"],
@@ -26,40 +29,40 @@ export const consumerLag = (rule: Find): Board => ({
       panels: [
         judged(
           {
-            title: "Oldest unconsumed message", unit: "s", width: 6,
+            title: "Oldest unconsumed message", unit: "s", width: 12,
             is: "Age of the group's oldest unconsumed message, across all topics and partitions. If the age is unknown, this is a lower bound.",
             absent: "the group has not committed anything yet.",
-            judges: CONSUMER_ALERTS.map(rule), matchers: HERE,
+            judges: CONSUMER_ALERTS.map(rule), matchers: HERE, rankedBy: pagesFirst(LAG, "consumer_group"),
           },
           ["system", "target", "consumer_group"],
-          [worst(of("quorumwatch_consumer_lag_seconds", HERE), "consumer_group"), "{{consumer_group}}"],
+          [worst(LAG, "consumer_group"), "{{target}} {{consumer_group}}"],
         ),
         stat(
           {
-            title: "Backlog", unit: "short", width: 6,
+            title: "Backlog", unit: "short", width: 12,
             is: "Unconsumed messages of the group, across all topics and partitions. A large number alone is not a fault, so check the status.",
             absent: "the group has not committed anything yet.",
           },
-          [`sum by (system, target, consumer_group) (${worst(of("quorumwatch_consumer_lag_messages", HERE), ...BY)})`, "{{consumer_group}}"],
+          [`sum by (system, target, consumer_group) (${worst(of("quorumwatch_consumer_lag_messages", HERE), ...BY)})`, "{{target}} {{consumer_group}}"],
         ),
         judged(
           {
-            title: "Retention headroom", unit: "s", width: 6,
+            title: "Retention headroom", unit: "s", width: 12,
             is: "Time until retention may delete messages that the group has not consumed.",
             absent: "retention will never delete them, or the size limit is not close.",
             judges: [rule("RetentionOvertakes")], matchers: HERE,
           },
           ["system", "target", "consumer_group"],
-          [least(of("quorumwatch_consumer_retention_seconds", HERE), "consumer_group"), "{{consumer_group}}"],
+          [least(of("quorumwatch_consumer_retention_seconds", HERE), "consumer_group"), "{{target}} {{consumer_group}}"],
         ).noValue("never"),
         stat(
           {
-            title: "Lost messages (at least)", unit: "short", decimals: 0, width: 6,
+            title: "Lost messages (at least)", unit: "short", decimals: 0, width: 12,
             is: "Messages that were deleted before the group consumed them, over the dashboard's time range.",
             absent: "the daemon was not scraped, or there are no groups.",
             counts: rule("MessagesLost"),
           },
-          [happenedInAll("quorumwatch_consumer_lost_messages_total", HERE, ...BY), "{{consumer_group}} {{topic}}"],
+          [happenedInAll("quorumwatch_consumer_lost_messages_total", HERE, ...BY), GROUP],
         ),
       ],
     },
@@ -78,7 +81,7 @@ export const consumerLag = (rule: Find): Board => ({
         ),
         linesWithThresholds(
           {
-            title: "Lag in seconds", unit: "s", height: 9,
+            title: "Lag in seconds", unit: "s", height: 9, rankedBy: LATEST,
             is: "Age of the oldest unconsumed message in the worst partition. The lag keeps growing while the partition leader is unreachable. If the age is unknown, this is a lower bound.",
             absent: "the group has not committed anything yet.",
             judges: [rule("ConsumerLagging"), rule("ConsumerLagLong")], matchers: HERE,
@@ -97,7 +100,7 @@ export const consumerLag = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Produce and consume rates", unit: "cps",
+            title: "Produce and consume rates", unit: "cps", rankedBy: pagesFirst(of("quorumwatch_consumer_lag_messages", HERE), ...BY),
             is: "Messages per second produced to the topic (in) and consumed by the group (out).",
             absent: "the daemon has not yet observed a full window.",
             runbooks: [rule("ConsumerSlow")],
@@ -126,6 +129,7 @@ export const consumerLag = (rule: Find): Board => ({
     },
     {
       title: "Forecast and membership",
+      collapsed: true,
       panels: [
         lines(
           {
@@ -137,7 +141,7 @@ export const consumerLag = (rule: Find): Board => ({
         ),
         linesWithThresholds(
           {
-            title: "Retention headroom by topic", unit: "s",
+            title: "Retention headroom by topic", unit: "s", paired: true,
             is: "Time until retention may delete messages that the group has not consumed. The alert fires only while there is a backlog.",
             absent: "retention will never delete them, or the size limit is not close.",
             judges: [rule("RetentionOvertakes")], matchers: HERE,
@@ -166,6 +170,7 @@ export const consumerLag = (rule: Find): Board => ({
     },
     {
       title: "Kafka brokers",
+      collapsed: true,
       panels: [
         lines(
           {
@@ -211,6 +216,7 @@ export const consumerLag = (rule: Find): Board => ({
     },
     {
       title: "Kafka canary",
+      collapsed: true,
       panels: [
         states(
           {

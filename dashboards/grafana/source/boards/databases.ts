@@ -1,6 +1,6 @@
 import type { Board } from "../board";
 import { linesWithThresholds } from "../judged";
-import { lines } from "../panels";
+import { lines, states } from "../panels";
 import { least, of, worst } from "../query";
 import type { Find } from "../rules";
 
@@ -33,19 +33,21 @@ export const databases = (rule: Find): Board => ({
           },
           [worst(of("quorumwatch_members_down"), "member"), "{{target}} {{member}}"],
         ),
-        lines(
+        states(
           {
-            title: "Serving", unit: "short",
-            is: "0 if the member is reachable but not serving clients.",
+            title: "Serving",
+            is: "Whether each reachable member serves clients.",
             absent: "no target's members report this.",
             alerts: [rule("MemberNotServing")],
           },
+          [[0, "NOT SERVING", "red"], [1, "serving", "green"]],
           [least(of("quorumwatch_member_serving"), "member"), "{{target}} {{member}}"],
         ),
       ],
     },
     {
       title: "MySQL, MariaDB and Galera",
+      collapsed: true,
       panels: [
         lines(
           {
@@ -78,19 +80,21 @@ export const databases = (rule: Find): Board => ({
     },
     {
       title: "Cassandra",
+      collapsed: true,
       panels: [
-        lines(
+        states(
           {
-            title: "Schema disagreement", unit: "short",
-            is: "1 if the node's schema version differs from that of most other nodes.",
+            title: "Schema disagreement",
+            is: "Whether the node's schema version differs from that of most other nodes.",
             absent: "there is no Cassandra target.",
             alerts: [rule("SchemaDisagreement")],
           },
+          [[0, "agrees", "green"], [1, "differs", "orange"]],
           [worst(of("quorumwatch_cassandra_schema_odd"), "member"), "{{target}} {{member}}"],
         ),
         linesWithThresholds(
           {
-            title: "Stale reads at ONE", unit: "s",
+            title: "Stale reads at ONE", unit: "s", paired: true,
             is: "Age of the oldest write that a read through this node does not return.",
             absent: "there is no Cassandra target, or staleness is not configured.",
             judges: [rule("StaleReads")],
@@ -101,6 +105,7 @@ export const databases = (rule: Find): Board => ({
     },
     {
       title: "CockroachDB",
+      collapsed: true,
       panels: [
         lines(
           {

@@ -1,5 +1,5 @@
 import type { Board } from "../board";
-import { lines } from "../panels";
+import { bars, lines, states } from "../panels";
 import { happened, least, of, worst } from "../query";
 import type { Find } from "../rules";
 
@@ -11,14 +11,16 @@ export const infrastructure = (rule: Find): Board => ({
   rows: [
     {
       title: "Pacemaker",
+      collapsed: true,
       panels: [
-        lines(
+        states(
           {
-            title: "Quorum and fencing", unit: "short",
-            is: "quorum: 1 if the node has quorum. fencing: 1 if the node is able to fence.",
+            title: "Quorum and fencing",
+            is: "Whether each node has quorum, and whether it is able to fence.",
             absent: "there is no such target.",
             runbooks: [rule("PartitionWithoutQuorum"), rule("FencingUnavailable"), rule("UnfencedTakeover")],
           },
+          [[0, "NO", "red"], [1, "yes", "green"]],
           [least(of("quorumwatch_pacemaker_quorate"), "member"), "{{target}} {{member}} quorum"],
           [least(of("quorumwatch_pacemaker_fencing_ready"), "member"), "{{target}} {{member}} fencing"],
         ),
@@ -45,10 +47,11 @@ export const infrastructure = (rule: Find): Board => ({
     },
     {
       title: "HAProxy",
+      collapsed: true,
       panels: [
         lines(
           {
-            title: "Usable servers", unit: "short",
+            title: "Usable servers", unit: "short", paired: true,
             is: "Servers that can receive a new session, and the expected number.",
             absent: "there is no such target, or too little traffic to measure.",
             runbooks: [rule("BackendDown"), rule("BackendDegraded"), rule("BackendOnBackup")],
@@ -78,6 +81,7 @@ export const infrastructure = (rule: Find): Board => ({
     },
     {
       title: "DNS",
+      collapsed: true,
       panels: [
         lines(
           {
@@ -98,28 +102,31 @@ export const infrastructure = (rule: Find): Board => ({
           [worst(of("quorumwatch_dns_ttl_seconds"), "name"), "{{target}} {{name}}"],
           [worst(of("quorumwatch_dns_failover_budget_seconds")), "{{target}} budget"],
         ),
-        lines(
+        states(
           {
-            title: "Missing names", unit: "short",
-            is: "1 if no resolver returns an address for the name.",
+            title: "Missing names",
+            is: "A name is missing if no resolver returns an address for it.",
             absent: "there is no DNS target, or no resolver responds.",
             runbooks: [rule("DnsNameMissing")],
           },
+          [[0, "found", "green"], [1, "MISSING", "red"]],
           [worst(of("quorumwatch_dns_name_missing"), "name"), "{{target}} {{name}}"],
         ),
-        lines(
+        states(
           {
-            title: "Conflicting authoritative servers", unit: "short",
-            is: "1 if two authoritative servers return answers that have nothing in common.",
+            title: "Conflicting authoritative servers",
+            is: "Whether two authoritative servers return answers that have nothing in common.",
             absent: "no DNS target has two authoritative servers that respond.",
             runbooks: [rule("DnsServersDisagree")],
           },
+          [[0, "no", "green"], [1, "conflict", "orange"]],
           [worst(of("quorumwatch_dns_authoritative_conflict"), "name"), "{{target}} {{name}}"],
         ),
       ],
     },
     {
       title: "Certificates",
+      collapsed: true,
       panels: [
         lines(
           {
@@ -130,13 +137,14 @@ export const infrastructure = (rule: Find): Board => ({
           },
           [least(of("quorumwatch_certificate_expiry_seconds"), "member", "part"), "{{target}} {{member}} {{part}}"],
         ),
-        lines(
+        states(
           {
-            title: "Rejected by clients", unit: "short",
-            is: "1 if a client would reject the member's certificate for its chain, name or dates.",
+            title: "Rejected by clients",
+            is: "Whether a client would reject the member's certificate for its chain, name or dates.",
             absent: "there is no certificates target that verifies its members.",
             runbooks: [rule("CertificateInvalid")],
           },
+          [[0, "no", "green"], [1, "REJECTED", "red"]],
           [worst(of("quorumwatch_certificate_invalid"), "member"), "{{target}} {{member}}"],
         ),
         lines(
@@ -152,10 +160,11 @@ export const infrastructure = (rule: Find): Board => ({
     },
     {
       title: "Storage paths",
+      collapsed: true,
       panels: [
         lines(
           {
-            title: "Usable paths", unit: "short",
+            title: "Usable paths", unit: "short", paired: true,
             is: "Paths that are ready or on standby, and the highest number observed.",
             absent: "there is no multipath target, or it has no device.",
             runbooks: [rule("PathsLost"), rule("PathsDegraded")],
@@ -163,7 +172,7 @@ export const infrastructure = (rule: Find): Board => ({
           [least(of("quorumwatch_multipath_usable_paths"), "instance", "map"), "{{target}} {{instance}} {{map}} usable"],
           [worst(of("quorumwatch_multipath_expected_paths"), "instance", "map"), "{{target}} {{instance}} {{map}} expected"],
         ),
-        lines(
+        bars(
           {
             title: "Path failures", unit: "short",
             is: "Failures of the device's paths. Each failure briefly pauses I/O.",

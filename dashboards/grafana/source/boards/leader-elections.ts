@@ -1,7 +1,7 @@
 import { type Board, choice } from "../board";
 import { judged } from "../judged";
-import { type Word, bars, lines, stat, states, table } from "../panels";
-import { happened, happenedInAll, least, of, worst } from "../query";
+import { SPARE_VOTERS, type Word, bars, lines, stat, states, table } from "../panels";
+import { NEW_ELECTIONS, happened, happenedInAll, least, of, worst } from "../query";
 import type { Find } from "../rules";
 
 const CLAIMS: Word[] = [[0, "no", "text"], [1, "leader", "green"]];
@@ -18,17 +18,18 @@ export const leaderElections = (rule: Find): Board => ({
       panels: [
         judged(
           {
-            title: "Leaders", unit: "short", width: 6,
+            title: "Leaders", unit: "short", width: 12,
             is: "Members of each target that are confirmed to be leader at the same instant. A healthy target has 1.",
             absent: "it is unknown whether there is a leader.",
             judges: [rule("NoLeader"), rule("SplitBrain"), rule("StaleLeader")],
+            rankedBy: worst(`abs(${of("quorumwatch_leaders")} - 1)`),
           },
           ["system", "target", "scope"],
           [worst(of("quorumwatch_leaders")), TARGET],
         ),
         judged(
           {
-            title: "Time without a leader", unit: "s", width: 6,
+            title: "Time without a leader", unit: "s", width: 12,
             is: "Time since a leader was last known, from its own claim or from a majority following it.",
             absent: "the target is unreachable.",
             judges: [rule("NoLeader")], runbooks: [rule("SlotsUnserved"), rule("ShardWithoutReplica")],
@@ -38,16 +39,16 @@ export const leaderElections = (rule: Find): Board => ({
         ),
         stat(
           {
-            title: "Failures tolerated", unit: "short", width: 6,
+            title: "Failures tolerated", unit: "short", width: 12,
             is: "How many more voters can fail before quorum is lost. Below 0, quorum is already lost. Clusters of one or two voters tolerate no failure.",
             absent: "the system has no quorum, or its voters are unknown.",
             alerts: [rule("QuorumLost")], runbooks: [rule("QuorumAtRisk"), rule("NoFailOver"), rule("AlarmActive")],
           },
           [least(of("quorumwatch_quorum_failures_tolerated")), TARGET],
-        ),
+        ).thresholds(SPARE_VOTERS),
         stat(
           {
-            title: "Elections in time range", unit: "short", decimals: 0, width: 6,
+            title: "Elections in time range", unit: "short", decimals: 0, width: 12,
             is: "Elections by cause, over the dashboard's time range.",
             absent: "the target has no elections, or the daemon was not scraped.",
           },
@@ -60,7 +61,7 @@ export const leaderElections = (rule: Find): Board => ({
       panels: [
         states(
           {
-            title: "Leadership claims", height: 9,
+            title: "Leadership claims", height: 9, changes: true,
             is: "Whether each member reports that it is the leader. Two simultaneous claims also occur during a leadership transfer. The split brain dashboard shows confirmed overlaps.",
             absent: "the member is unreachable or does not report its role.",
             runbooks: [rule("NoLeader")], more: "split-brain",
@@ -75,7 +76,7 @@ export const leaderElections = (rule: Find): Board => ({
             absent: "the target has no elections, or is unreachable.",
             runbooks: [rule("UnplannedElections"), rule("ElectionStorm")],
           },
-          [happened("quorumwatch_leader_elections_total", "", "cause"), `${TARGET} {{cause}}`],
+          [NEW_ELECTIONS, `${TARGET} {{cause}}`],
         ),
         lines(
           {
@@ -88,7 +89,7 @@ export const leaderElections = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Epoch", unit: "none",
+            title: "Epoch", unit: "none", changes: true,
             is: "The latest epoch (term, timeline, config epoch) known to have had a leader. It should only increase.",
             absent: "no member reports an epoch.",
             runbooks: [rule("EpochRegression")],
@@ -99,6 +100,7 @@ export const leaderElections = (rule: Find): Board => ({
     },
     {
       title: "Agreement and quorum",
+      collapsed: true,
       panels: [
         lines(
           {
@@ -111,7 +113,7 @@ export const leaderElections = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Failures tolerated", unit: "short", signed: true,
+            title: "Failures tolerated", unit: "short", signed: true, paired: true,
             is: "How many more voters can fail before quorum is lost, and the total number of voters.",
             absent: "the system has no quorum, or its voters are unknown.",
             alerts: [rule("QuorumLost")], runbooks: [rule("QuorumAtRisk")],
@@ -130,7 +132,7 @@ export const leaderElections = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Election timeout margin", unit: "none",
+            title: "Election timeout margin", unit: "none", logarithmic: true,
             is: "The election timeout divided by 10 round trips from each member to its leader or to the nearest majority. Below 1, expect elections even when nothing has failed.",
             absent: "the timeout or the round-trip time between members is unknown.",
             alerts: [rule("ElectionMarginLow")], more: "round-trip",
@@ -140,7 +142,8 @@ export const leaderElections = (rule: Find): Board => ({
       ],
     },
     {
-      title: "System-specific state",
+      title: "Sentinel, etcd and timeouts",
+      collapsed: true,
       panels: [
         states(
           {

@@ -1,6 +1,6 @@
 import type { Board } from "../board";
 import { linesWithThresholds } from "../judged";
-import { lines, table } from "../panels";
+import { bars, lines, states, table } from "../panels";
 import { happened, of, worst } from "../query";
 import type { Find } from "../rules";
 
@@ -24,38 +24,41 @@ export const locks = (rule: Find): Board => ({
           },
           ["target", "scope", "holder"],
           worst(of("quorumwatch_lock_holder"), "holder"),
-        ),
-        lines(
+        ).noValue("no lock is held, or no data"),
+        states(
           {
-            title: "Leader without lock", unit: "short",
-            is: "1 if an instance reports that it is the leader while the store shows a different holder or none.",
+            title: "Leader without lock",
+            is: "Whether an instance reports that it is the leader while the store shows a different holder or none.",
             absent: "no application has a lock configured, or the holder is unknown.",
             alerts: [rule("LeaderWithoutLock")],
           },
+          [[0, "no", "green"], [1, "WITHOUT LOCK", "red"]],
           [worst(of("quorumwatch_leader_without_lock"), "member"), MEMBER],
         ),
         linesWithThresholds(
           {
-            title: "Leader without progress", unit: "s",
+            title: "Leader without progress", unit: "s", paired: true,
             is: "How long the leader's progress value has been unchanged.",
             absent: "no application has a progress value configured, or there is no leader.",
             judges: [rule("LeaderStalled")],
           },
           ["member"], MEMBER,
         ),
-        lines(
+        states(
           {
-            title: "Risky lock settings", unit: "short",
-            is: "1 if a TTL is too short for the round-trip time, or if a session has no lock delay.",
+            title: "Risky lock settings",
+            is: "Whether a TTL is too short for the round-trip time, or a session has no lock delay.",
             absent: "no lock has been observed with a holder.",
             runbooks: [rule("LeaderWithoutLock")],
           },
+          [[0, "no", "green"], [1, "risky", "orange"]],
           [worst(of("quorumwatch_lock_risk"), "reason"), "{{target}} {{scope}} {{reason}}"],
         ),
       ],
     },
     {
       title: "Lock store",
+      collapsed: true,
       panels: [
         lines(
           {
@@ -66,7 +69,7 @@ export const locks = (rule: Find): Board => ({
           },
           [worst(of("quorumwatch_lock_canary_seconds")), "{{system}} {{target}}"],
         ),
-        lines(
+        bars(
           {
             title: "Lock canary failures", unit: "short",
             is: "Canary attempts that failed or did not finish within their probe round.",

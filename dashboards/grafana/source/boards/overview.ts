@@ -2,12 +2,15 @@ import { ALERT_LABELS, FIRING, FIRING_COUNT, TARGET } from "../alerts";
 import type { Board } from "../board";
 import { judged } from "../judged";
 import { NO_YES, type Word, bars, grid, lines, link, matrix, ranking, stat, states, table, verdict } from "../panels";
-import { CHOSEN, happened, least, of, worst } from "../query";
+import { CHOSEN, NEW_ELECTIONS, happened, least, of, worst } from "../query";
 import type { Find } from "../rules";
 import { signalTable } from "../signals";
-import { summary } from "../summary";
+import { CLOCK_OFFSETS, currentIncidents, summary } from "../summary";
+import { worstOfEachSignal } from "../worst";
 
 const MEMBERS_UP = `min by (host, system, target) (${of("quorumwatch_member_up", 'host!=""')})`;
+
+const withColumn = (expression: string): string => `label_join(${expression}, "column", " ", "system", "target")`;
 
 const hostsWith = (cause: string): string => of("quorumwatch_cause_info", `cause="${cause}"`);
 
@@ -32,7 +35,7 @@ const STOP_RISK =
 
 const SCOPE = `${TARGET}, scope`;
 const CLAIMS = `group by (${SCOPE}, member) (${of("quorumwatch_leader_claim")} == 1)`;
-const LEADERLESS = `group by (${SCOPE}) (${of("quorumwatch_leaders")} == 0 unless on (${SCOPE}) ${CLAIMS})`;
+const LEADERLESS = `group by (${SCOPE}) (${of("quorumwatch_leaders")} == 0 or ${of("quorumwatch_leader_absent_seconds")} > 0)`;
 const LEADER_WORDS: Word[] = [
   [0, "leader", "green"], [1, "unknown", "transparent"], [2, "several", "yellow"], [3, "no leader", "yellow"], [4, "NO LEADER", "red"], [5, "SPLIT BRAIN", "red"],
 ];
@@ -42,8 +45,8 @@ const LEADERS = [
   `(5 * ${CLAIMS} and on (${SCOPE}) ${of("quorumwatch_split_brain", 'kind=~"unfenced|identity"')} == 1)`,
   `(2 * ${CLAIMS} and on (${SCOPE}) count by (${SCOPE}) (${CLAIMS}) > 1)`,
   `0 * ${CLAIMS}`,
-  `(4 * ${LEADERLESS} and on (${TARGET}) ${of("quorumwatch_health", 'impact="outage"')} == 2)`,
-  `3 * ${LEADERLESS}`,
+  `on (${SCOPE}) (4 * ${LEADERLESS} and on (${TARGET}) ${of("quorumwatch_health", 'impact="outage"')} == 2)`,
+  `on (${SCOPE}) 3 * ${LEADERLESS}`,
   `on (${SCOPE}) group by (${SCOPE}) (${of("quorumwatch_leader_claim")} or ${of("quorumwatch_leaders")} or ${of("quorumwatch_leader_absent_seconds")})`,
   `on (${TARGET}) 1 + (max by (${TARGET}) (${of("quorumwatch_probe_success")}) == 0)`,
 ];
@@ -52,34 +55,36 @@ export const overview = (rule: Find): Board => ({
   name: "overview",
   title: "Overview",
   question: "Is anything wrong, and which dashboard has the details?",
-  incidents: true,
   universal: true,
   rows: [
-    { title: "Summary", panels: [signalTable(), ...summary(rule, true, 24)] },
+    { title: "Summary", panels: [...summary(rule, true), signalTable(), currentIncidents(rule, true)] },
+    { title: "The worst five of each signal", id: 109, panels: worstOfEachSignal(rule) },
     {
       title: "Impacts and hosts",
+      collapsed: true,
       panels: [
         grid(
           {
-            title: "Verdict", width: 24,
+            title: "Verdict", width: 24, height: 9,
             is: "The daemon's verdict on each target (row) for each impact (column): an outage, a risk to data, a blind monitor or a degradation. A waiting problem has not alerted yet. The shipped threshold alerts count if the daemon evaluates them.",
             absent: "the target cannot be probed, so this impact is unknown.",
             runbooks: ["TargetDown", "NoLeader", "SplitBrain"].map(rule),
           },
           [[0, "none", "green"], [1, "waiting", "orange"], [2, "CONFIRMED", "red"]],
-          "row", "impact",
+          { row: "row", column: "impact", header: "target", columns: ["outage", "data", "blind", "degraded"] },
           `label_join(${worst(of("quorumwatch_health"), "impact")}, "row", " ", "system", "target")`,
         ),
         grid(
           {
-            title: "Hosts by target", width: 24,
+            title: "Hosts by target", width: 24, height: 13,
             is: "Whether the members of each target (column) on each host (row) respond to every daemon. A red row is a host that is unreachable or partitioned, or that has a faulty disk or a skewed clock. An orange row is a host at either end of a faulty network path. A red column is a target that is down.",
             absent: "the target has no member on this host.",
             runbooks: [rule("HostUnreachable"), rule("HostPartitioned"), rule("DiskFault"), rule("HostClockSkewed"), rule("LinkFault")],
+            rankedBy: withColumn(`group by (host, system, target) (${of("quorumwatch_cause_info", 'host!=""')}) or 1 - ${MEMBERS_UP}`),
           },
           [[0, "NO REPLY", "red"], [1, "ok", "green"], [2, "PARTITIONED", "red"], [3, "CLOCK SKEWED", "red"], [4, "DISK FAULT", "red"], [5, "LINK FAULT", "orange"]],
-          "host", "column",
-          `label_join(${HOST_STATES.join(" or ")}, "column", " ", "system", "target")`,
+          { row: "host", column: "column", columns: 10 },
+          withColumn(HOST_STATES.join(" or ")),
         ),
         grid(
           {
@@ -89,7 +94,7 @@ export const overview = (rule: Find): Board => ({
             runbooks: [rule("SinglePointOfFailure")],
           },
           [[0, "yes", "green"], [1, "unknown", "yellow"], [2, "no", "orange"]],
-          "host", "column",
+          { row: "host", column: "column", columns: ["for the selected targets"] },
           `label_replace(${STOP_RISK}, "column", "for the selected targets", "", "")`,
         ),
         lines(
@@ -104,7 +109,8 @@ export const overview = (rule: Find): Board => ({
       ],
     },
     {
-      title: "Current state",
+      title: "Totals",
+      collapsed: true,
       panels: [
         judged(
           {
@@ -138,22 +144,27 @@ export const overview = (rule: Find): Board => ({
     },
     {
       title: "Alerts and leaders",
+      collapsed: true,
       panels: [
         table(
           {
-            title: "Firing alerts", unit: "none", height: 9,
-            is: "Each firing alert with its labels. The alert name links to its runbook. If Prometheus lacks the ALERTS series, the table lists the problems that the daemon reports instead, and says that it may be incomplete.",
+            title: "Firing alerts", unit: "none", width: 24, height: 9,
+            is: "Each firing alert with its labels, up to 30 of each severity. The alert name links to its runbook. If Prometheus lacks the ALERTS series, the table lists the problems that the daemon reports instead, and says that it may be incomplete.",
             absent: "no alert is firing, or the daemon is not scraped. The Firing alerts count above shows which.",
           },
-          ALERT_LABELS, FIRING,
+          ALERT_LABELS, `topk by (severity) (30, ${FIRING})`,
         )
           .noValue("no alerts firing, or no data")
+          .overrideByName("severity", [{ id: "custom.width", value: 90 }])
+          .overrideByName("system", [{ id: "custom.width", value: 115 }])
+          .overrideByName("scope", [{ id: "custom.width", value: 210 }])
           .overrideByName("alertname", [
+            { id: "custom.width", value: 300 },
             { id: "links", value: [link("Runbook", "${status_url:raw}/runbooks/${__value.raw}", "").targetBlank(true).build()] },
           ]),
         ranking(
           {
-            title: "Leaders", height: 9,
+            title: "Leaders", width: 24, height: 9,
             is: "The members that report that they are the leader, and the targets that have none, with the worst first. A missing leader is red once the target has a confirmed outage. Several claims also occur during a leadership transfer, and are red if a split brain is confirmed. The target name links to its status page.",
             absent: "the target has no elections, or the daemon is not scraped.",
           },
@@ -165,6 +176,7 @@ export const overview = (rule: Find): Board => ({
     },
     {
       title: "Reads, writes and data",
+      collapsed: true,
       panels: [
         states(
           {
@@ -178,7 +190,7 @@ export const overview = (rule: Find): Board => ({
         ),
         verdict(
           {
-            title: "Cluster reset", width: 3, height: 8,
+            title: "Cluster reset", width: 3, height: 9,
             is: "Whether any target returned with a new identity, or lost more than half of its log, in the last 30 minutes. Not every system can be checked for this.",
             absent: "no selected target is reachable.",
             alerts: [rule("ClusterReset")],
@@ -188,7 +200,7 @@ export const overview = (rule: Find): Board => ({
         ),
         verdict(
           {
-            title: "Diverged member", width: 3, height: 8,
+            title: "Diverged member", width: 3, height: 9,
             is: "Whether any member holds different data than most of its peers at the same log position.",
             absent: "no selected target has members that can be compared. Only etcd allows this.",
             alerts: [rule("MemberDiverged")],
@@ -205,7 +217,7 @@ export const overview = (rule: Find): Board => ({
           },
           ["system", "target", "member", "operation", "reason"],
           worst(of("quorumwatch_service_failure_info"), "member", "operation", "reason"),
-        ).noValue("no failing checks"),
+        ).noValue("no failing checks").overrideByName("reason", [{ id: "custom.width", value: 600 }]),
         lines(
           {
             title: "Check duration", unit: "s",
@@ -228,6 +240,7 @@ export const overview = (rule: Find): Board => ({
     },
     {
       title: "Elections and lag",
+      collapsed: true,
       panels: [
         bars(
           {
@@ -236,7 +249,7 @@ export const overview = (rule: Find): Board => ({
             absent: "the target has no elections, or is unreachable.",
             more: "leader-elections",
           },
-          [happened("quorumwatch_leader_elections_total", "", "cause"), "{{system}} {{target}} {{scope}} {{cause}}"],
+          [NEW_ELECTIONS, "{{system}} {{target}} {{scope}} {{cause}}"],
         ),
         lines(
           {
@@ -252,6 +265,7 @@ export const overview = (rule: Find): Board => ({
     },
     {
       title: "Latency and clocks",
+      collapsed: true,
       panels: [
         matrix(
           {
@@ -260,7 +274,7 @@ export const overview = (rule: Find): Board => ({
             absent: "that daemon does not measure this member.",
             more: "round-trip",
           },
-          "member", "instance",
+          { row: "member", column: "instance", columns: 4 },
           `min by (instance, member) (quorumwatch_rtt_p99_seconds{${CHOSEN}})`,
         ),
         lines(
@@ -270,7 +284,7 @@ export const overview = (rule: Find): Board => ({
             absent: "the member does not report its time or is unreachable.",
             more: "clock-skew",
           },
-          [worst(`clamp_min(abs(${of("quorumwatch_clock_offset_seconds", 'source="all"')}) - ${of("quorumwatch_clock_bound_seconds", 'source="all"')}, 0)`, "member"), "{{system}} {{target}} {{member}}"],
+          [worst(CLOCK_OFFSETS, "member"), "{{system}} {{target}} {{member}}"],
         ),
       ],
     },

@@ -1,5 +1,5 @@
 import type { Board } from "../board";
-import { lines } from "../panels";
+import { bars, lines } from "../panels";
 import { happened, of, worst } from "../query";
 import type { Find } from "../rules";
 
@@ -21,7 +21,7 @@ export const queues = (rule: Find): Board => ({
           },
           [worst(of("quorumwatch_consumer_unacknowledged_messages"), "consumer_group", "topic"), "{{target}} {{consumer_group}} {{topic}}"],
         ),
-        lines(
+        bars(
           {
             title: "Redeliveries", unit: "short",
             is: "Repeated deliveries. A rate that never drops indicates a poison message.",
@@ -39,7 +39,7 @@ export const queues = (rule: Find): Board => ({
           },
           [worst(of("quorumwatch_consumer_dead_letters"), "topic", "state"), "{{target}} {{topic}} {{state}}"],
         ),
-        lines(
+        bars(
           {
             title: "Dropped messages", unit: "short",
             is: "Lower bound on the messages that consumers rejected and the queue deleted.",
@@ -57,13 +57,14 @@ export const queues = (rule: Find): Board => ({
           },
           [worst(of("quorumwatch_consumer_status", 'system!="kafka", status=~"leaderless|unattended"'), "consumer_group", "topic", "status") + " == 1",
            "{{target}} {{consumer_group}} {{topic}} {{status}}"],
-        ),
+        ).noValue("none, or no data"),
       ],
     },
     {
       title: "Events",
+      collapsed: true,
       panels: [
-        lines(
+        bars(
           {
             title: "Event errors", unit: "short",
             is: "Missing, out-of-order and duplicated events, and ID collisions. The status page shows the first offset of each type.",
@@ -75,7 +76,7 @@ export const queues = (rule: Find): Board => ({
           [happened("quorumwatch_events_duplicated_total", "", "topic"), "{{target}} {{topic}} duplicated"],
           [happened("quorumwatch_events_id_collisions_total", "", "topic"), "{{target}} {{topic}} ID collisions"],
         ),
-        lines(
+        bars(
           {
             title: "Events checked", unit: "short",
             is: "Events that were read, and how many of them lack a field that a configured pointer refers to (unreadable).",

@@ -52,7 +52,7 @@ export const replicationLag = (rule: Find): Board => ({
       panels: [
         linesWithThresholds(
           {
-            title: "Lag in seconds", unit: "s", height: 9,
+            title: "Lag in seconds", unit: "s", height: 9, paired: true,
             is: "Time since the leader passed the replica's position, from the daemon's own history of positions. It uses no remote clock, and keeps growing while the replica is disconnected or the leader is unreachable.",
             absent: "the member is not a replica, or its leader has not been probed yet.",
             judges: [rule("ReplicationLag"), rule("ReplicationLagLong")], matchers: HERE,
@@ -89,10 +89,11 @@ export const replicationLag = (rule: Find): Board => ({
     },
     {
       title: "PostgreSQL",
+      collapsed: true,
       panels: [
         linesWithThresholds(
           {
-            title: "WAL retained by replication slots", unit: "bytes",
+            title: "WAL retained by replication slots", unit: "bytes", paired: true,
             is: "WAL that the server retains for each slot. The alert covers inactive slots, which retain WAL until the disk is full.",
             absent: "there are no slots, or the monitoring role cannot see them.",
             judges: [rule("SlotHoldsLog")], matchers: HERE, runbooks: [rule("SlotLost")],

@@ -1,6 +1,6 @@
 import { type Board, choice } from "../board";
 import { judged } from "../judged";
-import { type Word, bars, heatmap, lines, matrix, states } from "../panels";
+import { type Word, bars, heatmap, lines, matrix, measurements, states } from "../panels";
 import { CHOSEN, happened, least, of, worst } from "../query";
 import type { Find } from "../rules";
 
@@ -8,6 +8,7 @@ const HERE = 'member=~"$member",method=~"$method"';
 /** The times between members have sources of their own, which the variable `method` does not list. */
 const MEMBER = 'member=~"$member"';
 const WAY = "{{instance}} to {{member}} {{method}}";
+const BY_DAEMON = { row: "member", column: "instance", columns: 4 };
 const SLOW: Word[] = [[0, "no", "green"], [1, "slow", "orange"]];
 const LOST: Word[] = [[0, "not confirmed", "green"], [1, "LOSS", "orange"]];
 
@@ -26,15 +27,15 @@ export const roundTrip = (rule: Find): Board => ({
     {
       title: "Between the members of each cluster",
       panels: [
-        matrix(
+        measurements(
           {
             title: "Round-trip time between members", unit: "s", width: 12, height: 9,
-            is: "From each member (column) to each other member (row) of its cluster, as the servers report it or as the mesh measures it between their hosts.",
+            is: "From each member to each peer in its cluster, with the slowest first, as the servers report it or as the mesh measures it between their hosts.",
             absent: "the system does not report this time, and no mesh covers both hosts. The target's status page says how to get it.",
             runbooks: [rule("RoundTripSlow")],
           },
-          "peer", "member",
-          `max by (member, peer) (${of("quorumwatch_member_rtt_seconds", MEMBER)})`,
+          "round-trip time", ["target", "member", "peer"],
+          `max by (target, member, peer) (${of("quorumwatch_member_rtt_seconds", MEMBER)})`,
         ).id(103),
         lines(
           {
@@ -56,7 +57,7 @@ export const roundTrip = (rule: Find): Board => ({
             is: "99th percentile over the last 5 minutes, from each daemon (column) to each member (row), by the fastest selected method. For a nodes target it is the round-trip time of the network, and for a cluster it includes the server's work. A slow row or column indicates a host, and a single slow cell indicates a network path.",
             absent: "that daemon does not measure this member.",
           },
-          "member", "instance",
+          BY_DAEMON,
           `min by (instance, member) (quorumwatch_rtt_p99_seconds{${CHOSEN},${HERE}})`,
         ),
         matrix(
@@ -66,7 +67,7 @@ export const roundTrip = (rule: Find): Board => ({
             absent: "that daemon sends no probe packets to this member.",
             runbooks: [rule("HeavyPacketLoss"), rule("PacketLoss")],
           },
-          "member", "instance",
+          BY_DAEMON,
           `max by (instance, member) (quorumwatch_rtt_loss_ratio{${CHOSEN},${HERE}})`,
         ).min(0).max(1),
         judged(
@@ -167,10 +168,11 @@ export const roundTrip = (rule: Find): Board => ({
     },
     {
       title: "Election margins and measurement quality",
+      collapsed: true,
       panels: [
         lines(
           {
-            title: "Election timeout margin", unit: "none",
+            title: "Election timeout margin", unit: "none", logarithmic: true,
             is: "The election timeout divided by 10 round trips from the member to its leader or to the nearest majority. Below 1, expect elections even when nothing has failed.",
             absent: "the timeout or the round-trip time between members is unknown.",
             alerts: [rule("ElectionMarginLow")],
@@ -179,7 +181,7 @@ export const roundTrip = (rule: Find): Board => ({
         ),
         lines(
           {
-            title: "Heartbeat margin", unit: "none",
+            title: "Heartbeat margin", unit: "none", logarithmic: true,
             is: "The heartbeat interval divided by the round-trip time from the member to its leader or to the nearest majority. Below 1, a round trip takes longer than the heartbeat interval.",
             absent: "the interval or the round-trip time between members is unknown.",
             alerts: [rule("HeartbeatMarginLow")],
@@ -229,6 +231,7 @@ export const roundTrip = (rule: Find): Board => ({
     },
     {
       title: "Node mesh",
+      collapsed: true,
       panels: [
         lines(
           {
@@ -246,7 +249,7 @@ export const roundTrip = (rule: Find): Board => ({
             absent: "there is no nodes target.",
           },
           [least(of("quorumwatch_mesh_zone_pairs_covered_ratio"), "instance"), "{{instance}} {{target}}"],
-        ),
+        ).max(1),
       ],
     },
   ],

@@ -1,6 +1,6 @@
 import { type Board, choice } from "../board";
 import { type Word, bars, lines, stat, states, table, verdict } from "../panels";
-import { SITE, daemons, happened, least, of, worst } from "../query";
+import { SITE, daemons, happened, increments, least, of, worst } from "../query";
 import type { Find } from "../rules";
 
 const LOADED: Word[] = [[0, "NOT LOADED", "orange"], [1, "loaded", "green"]];
@@ -10,7 +10,7 @@ const NO_DAEMON = "the daemon is not scraped.";
 
 /** What each daemon says of itself. */
 const each = (expression: string, ...by: string[]) => `max by (${["instance", ...by].join(", ")}) (${expression})`;
-const counted = (family: string, ...by: string[]) => each(`increase(${daemons(family)}[$__rate_interval])`, ...by);
+const counted = (family: string, ...by: string[]) => each(increments(daemons(family)), ...by);
 const quantile = (family: string) => `histogram_quantile(0.99, sum by (instance, le) (rate(${daemons(`${family}_bucket`)}[$__rate_interval])))`;
 
 export const self = (rule: Find): Board => ({
@@ -128,6 +128,7 @@ export const self = (rule: Find): Board => ({
     },
     {
       title: "Placement and service discovery",
+      collapsed: true,
       panels: [
         lines(
           {
@@ -214,6 +215,7 @@ export const self = (rule: Find): Board => ({
     },
     {
       title: "Capacity",
+      collapsed: true,
       panels: [
         lines(
           {

@@ -19,7 +19,7 @@ export const splitBrain = (rule: Find): Board => ({
       panels: [
         verdict(
           {
-            title: "Two leaders accepting writes", width: 6,
+            title: "Two leaders accepting writes", width: 6, height: 5,
             is: "Whether any target has two confirmed simultaneous leaders, and the older leader is not fenced. Writes accepted by one of them will be lost. unknown: a member that may be a leader does not respond.",
             absent: "no selected target has elections, or none is reachable.",
             alerts: [rule("SplitBrain")],
@@ -29,7 +29,7 @@ export const splitBrain = (rule: Find): Board => ({
         ),
         verdict(
           {
-            title: "Cluster identity split", width: 6,
+            title: "Cluster identity split", width: 6, height: 5,
             is: "Whether members of one target belong to different clusters.",
             absent: "no selected target has elections, or none is reachable.",
             alerts: [rule("ClusterIdentitySplit")],
@@ -81,7 +81,7 @@ export const splitBrain = (rule: Find): Board => ({
         ),
         states(
           {
-            title: "Isolated leader",
+            title: "Isolated leader", height: 4,
             is: "An unfenced leader is cut off from the majority, and its daemon cannot see whether the other side has replaced it.",
             absent: "no leader is isolated.",
             alerts: [rule("IsolatedLeader")],
@@ -91,7 +91,7 @@ export const splitBrain = (rule: Find): Board => ({
         ).noValue("none"),
         states(
           {
-            title: "Leaders seen by daemons with a partial view",
+            title: "Leaders seen by daemons with a partial view", height: 4,
             is: "The unfenced leader that a daemon sees while it cannot probe another member that may be a leader. Two members of one target at the same time indicate a split brain.",
             absent: "every daemon reaches all members that may be a leader.",
             alerts: [rule("SplitBrainAcrossDaemons")],
@@ -101,7 +101,7 @@ export const splitBrain = (rule: Find): Board => ({
         ).noValue("none"),
         lines(
           {
-            title: "Claimed and confirmed leaders", unit: "short",
+            title: "Claimed and confirmed leaders", unit: "short", paired: true,
             is: "Members that claim leadership, and members confirmed to be leader at the same instant. More claims than confirmed leaders indicate a leadership transfer, or a member without followers.",
             absent: "the target is unreachable.",
           },
@@ -120,6 +120,7 @@ export const splitBrain = (rule: Find): Board => ({
     },
     {
       title: "Duration and data loss",
+      collapsed: true,
       panels: [
         lines(
           {

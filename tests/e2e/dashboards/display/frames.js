@@ -1,5 +1,5 @@
 // Turns the results of a Prometheus query into data frames. This imitates Grafana's Prometheus data source, which is not in the library.
-const { data } = require("./library");
+// ../viewer uses this file too.
 
 const toNumber = (text) => Number(text.replace("Inf", "Infinity"));
 const field = (name, type, values, more) => ({ name, type, values, config: {}, ...more });
@@ -13,7 +13,7 @@ function table(result, valueName) {
     ...labels.map((label) => field(label, "string", result.map((series) => series.metric[label] ?? ""))),
     field(valueName, "number", result.map((series) => toNumber(series.value[1]))),
   ];
-  return [data.createDataFrame({ fields })];
+  return [{ fields, length: result.length }];
 }
 
 /** One frame for each series. In a legend, unlike in an annotation, a missing label is empty. */
@@ -24,7 +24,7 @@ function series(result, legend) {
       field("Time", "time", values.map(([time]) => time * 1000)),
       field("Value", "number", values.map(([, text]) => toNumber(text)), { labels: metric, config }),
     ];
-    return data.createDataFrame({ fields });
+    return { fields, length: values.length };
   });
 }
 

@@ -23,9 +23,8 @@ const fieldOptions = new data.FieldConfigOptionsRegistry(() => [
   option("mappings", data.valueMappingsOverrideProcessor),
   option("thresholds", data.thresholdsOverrideProcessor),
   option("color"),
-  option("custom.cellOptions"),
-  option("custom.lineStyle"),
-  option("custom.width"),
+  option("displayName", data.displayNameOverrideProcessor),
+  ...["align", "cellOptions", "hideFrom", "lineStyle", "minWidth", "width", "wrapHeaderText", "wrapText"].map((name) => option(`custom.${name}`)),
 ]);
 
 module.exports = { data, fieldOptions, theme: data.createTheme() };
