@@ -66,15 +66,24 @@ services:
 
   grafana:
     image: grafana/grafana:12.1.0
+    # The dashboards need the same replacement as the rules.
+    entrypoint:
+      - sh
+      - -ec
+      - |
+        copies=/var/lib/grafana/quorumwatch
+        rm -rf "$$copies"
+        mkdir "$$copies"
+        cp /etc/grafana/shipped-dashboards/*.json "$$copies"
+        sed -i 's|http://quorumwatch:10979|http://localhost:10979|g' "$$copies"/*.json
+        exec /run.sh
     environment:
-      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /etc/grafana/dashboards/overview.json
+      GF_DASHBOARDS_DEFAULT_HOME_DASHBOARD_PATH: /var/lib/grafana/quorumwatch/overview.json
     ports: ["127.0.0.1:3000:3000"]
     volumes:
       - ./grafana/datasources.yml:/etc/grafana/provisioning/datasources/quorumwatch.yml:ro
       - ./grafana/dashboards.yml:/etc/grafana/provisioning/dashboards/quorumwatch.yml:ro
-      - ../../dashboards/grafana:/etc/grafana/dashboards:ro
-      # Hides the dashboards' source code, whose JSON files Grafana would try to load.
-      - {type: tmpfs, target: /etc/grafana/dashboards/source}
+      - ../../dashboards/grafana:/etc/grafana/shipped-dashboards:ro
       - grafana:/var/lib/grafana
     restart: unless-stopped
 

@@ -3,4 +3,4 @@ providers:
   - name: quorumwatch
     folder: quorumwatch
     type: file
-    options: {path: /etc/grafana/dashboards}
+    options: {path: /var/lib/grafana/quorumwatch}

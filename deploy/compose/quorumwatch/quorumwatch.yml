@@ -11,5 +11,5 @@ alerting:
   external_labels: {job: quorumwatch, instance: "quorumwatch:10979"}
 
 rules:
-  # If you change this URL, also change it in the entrypoint of Prometheus in compose.yaml.
+  # If you change this URL, also change it in the entrypoints of Prometheus and Grafana in compose.yaml.
   external_url: http://localhost:10979

@@ -213,7 +213,7 @@ prometheusRule:
   # Defaults to the release namespace.
   namespace: ""
 
-# Creates one ConfigMap per dashboard, for Grafana's sidecar.
+# Creates one ConfigMap per dashboard, for Grafana's sidecar. Their links lead to the same URLs as those of the alerts.
 dashboards:
   enabled: false
   labels: {grafana_dashboard: "1"}

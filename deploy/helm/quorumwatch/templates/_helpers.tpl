@@ -180,6 +180,18 @@ quorumwatch.yml: |
 {{- end -}}
 {{- end -}}
 
+{{/* A shipped dashboard, never a template itself, with the same URLs as the rules. Call with (dict "root" $ "file" PATH). */}}
+{{- define "quorumwatch.dashboard" -}}
+{{- $text := .root.Files.Get .file | trimSuffix "\n" -}}
+{{- with (.root.Values.config.rules).runbook_url | default .root.Values.rules.runbookUrl -}}
+{{- $text = replace "${status_url:raw}/runbooks" (trimSuffix "/" .) $text -}}
+{{- end -}}
+{{- with include "quorumwatch.externalUrl" .root -}}
+{{- $text = replace "http://quorumwatch:10979" (trimSuffix "/" .) $text -}}
+{{- end -}}
+{{- $text -}}
+{{- end -}}
+
 {{/* A shipped rule file, never a template itself, with the URLs, config.rules.overrides and config.alerting.group_label applied.
      Call with (dict "root" $ "file" PATH). */}}
 {{- define "quorumwatch.ruleFile" -}}

@@ -17,6 +17,6 @@ metadata:
   {{- end }}
 data:
   {{ base $file }}: |
-    {{- $.Files.Get $file | trimSuffix "\n" | nindent 4 }}
+    {{- include "quorumwatch.dashboard" (dict "root" $ "file" $file) | nindent 4 }}
 {{- end }}
 {{- end }}
