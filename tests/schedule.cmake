@@ -42,6 +42,8 @@ schedule("^integration\\..*(Kafka|Zookeeper)|^e2e\\.(accounts|runbooks_hardened|
   PROCESSORS 3 COST 100)
 # The 40 hand-overs of `tests/run deep` take about ten minutes.
 schedule("^integration\\.consul\\.ConsulServers\\.CountEachElectionOnce" TIMEOUT 1500)
+# Chromium and Prometheus keep a core busy.
+schedule("^e2e\\.dashboards\\.drawing$" PROCESSORS 3 COST 100)
 # A control plane and two nodes.
 schedule("^packaging\\.nodes$" PROCESSORS 2)
 # They first bootstrap a Debian tree.

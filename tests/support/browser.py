@@ -80,7 +80,8 @@ def unfilter(method, row, above, step):
 class Browser:
     """One browser with one page. Everything that the page complains about is in `complaints`."""
 
-    def __init__(self, width=1280, height=900, dark=False, script=True):
+    def __init__(self, width=1280, height=900, dark=False, script=True, patience=PATIENCE):
+        self.patience = patience
         self.profile = tempfile.mkdtemp(prefix="qw-browser-")
         read_end, browser_writes = os.pipe()
         browser_reads, write_end = os.pipe()
@@ -127,7 +128,7 @@ class Browser:
         if self.session:
             message["sessionId"] = self.session
         os.write(self.output, json.dumps(message).encode() + b"\0")
-        deadline = time.monotonic() + PATIENCE
+        deadline = time.monotonic() + self.patience
         while True:
             reply = self.receive(deadline)
             if reply is None:
@@ -168,7 +169,7 @@ class Browser:
             self.events.append(method)
 
     def open(self, url):
-        deadline = time.monotonic() + 3 * PATIENCE
+        deadline = time.monotonic() + 3 * self.patience
         while time.monotonic() < deadline:
             self.events.clear()
             error = self.call("Page.navigate", url=url).get("errorText")

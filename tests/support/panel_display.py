@@ -28,17 +28,19 @@ class Item(NamedTuple):
     links: list
 
 
-def install():
-    """Installs the locked packages into .cache/ once, and returns their directory."""
+def install(source=SOURCE):
+    """Installs the locked packages of `source` into .cache/ once, and returns their directory."""
     if not (shutil.which("node") and shutil.which("npm")):
         raise Unavailable("node or npm is missing; tests/packages installs them")
-    with open(os.path.join(SOURCE, "package-lock.json"), "rb") as file:
-        folder = os.path.join(ROOT, ".cache", f"grafana-data-{hashlib.sha256(file.read()).hexdigest()[:12]}")
+    with open(os.path.join(source, "package-lock.json"), "rb") as file:
+        folder = os.path.join(
+            ROOT, ".cache", f"grafana-{os.path.basename(source)}-{hashlib.sha256(file.read()).hexdigest()[:12]}"
+        )
     os.makedirs(os.path.dirname(folder), exist_ok=True)
     with open(f"{folder}.lock", "w", encoding="utf-8") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not os.path.isdir(folder):
-            new = shutil.copytree(SOURCE, f"{folder}.new", ignore=shutil.ignore_patterns("*.js"), dirs_exist_ok=True)
+            new = shutil.copytree(source, f"{folder}.new", dirs_exist_ok=True)
             done = subprocess.run(
                 ["npm", "ci", "--ignore-scripts", "--no-progress"], cwd=new, capture_output=True, text=True, check=False
             )
