@@ -47,9 +47,7 @@ void check_early_end(Audit& audit, const Duty& duty, const Notice& notice) {
   if (concern.harm == Harm::replica_lag && audit.is_harmed({concern.cluster, Harm::split_brain}, end) &&
       audit.allows(lag_ends_in_split_brain))
     return;
-  const bool may_fold =
-      !duty.promise.is_page && !is_of_consumer(concern.harm) && audit.allows(folded_before_cause_fires);
-  const int replaced_by = end + (may_fold ? kWaitForCause + kDelivery : 10);
+  const int replaced_by = end + 10;
   // The page about the lesser harm does not replace the one that says that the harm has become worse.
   const bool is_worsened = !notice.labels.get("worsened").empty();
   const auto is_replaced = [&](int at) {

@@ -23,7 +23,6 @@ enum class Exception : std::uint8_t {
   intermittent_fault_pages_twice,
   unshared_views_differ,
   lag_ends_in_split_brain,
-  folded_before_cause_fires,
   masked_outage_ends,
   orphaned_copy_expires,
   new_probes_warm_up,
@@ -61,7 +60,6 @@ inline constexpr std::array kExceptions{
   QW_EXCEPTION(unshared_views_differ, "Daemons that do not share observations may each report one network fault."),
   // An alert ends early.
   QW_EXCEPTION(lag_ends_in_split_brain, "Each side of a split brain measures its replicas against its own leader."),
-  QW_EXCEPTION(folded_before_cause_fires, "A warning may end up to seven minutes before the alert of its cause fires."),
   QW_EXCEPTION(masked_outage_ends, "An outage may end as recovered if only a write would show it, or if a replaced primary returns."),
   // An alert ends late.
   QW_EXCEPTION(orphaned_copy_expires, "A daemon that stops while its target moves leaves its copy of an alert to expire."),
