@@ -62,6 +62,7 @@ class Naming : public testing::Test {
 
 TEST_F(Naming, AServerThatClosesConnectionsDoesNotRefuseThem) {
   probe("a", "b:1", Step::connect, Outcome::refused).detail = "closed";
+  probe("a", "b:2", Step::probe, Outcome::succeeded);
   EXPECT_THAT(summaries(), ElementsAre("The toy endpoint b:1 closes connections, but its host b responds."));
   EXPECT_THAT(findings().at(0).cause.evidence, Contains(HasSubstr("b:1 closes connections")));
 }
