@@ -70,9 +70,10 @@ class Watching(Pasting):
         boards = dashboards.load()
         for board in ("queues", "databases", "infrastructure"):
             for query in dashboards.queries(board, boards[board]):
-                text = query.filled({"__rate_interval": "1m"})
+                text = query.filled({"__rate_interval": "1m", "__interval": "1s"})
                 if set() < set(re.findall(r"quorumwatch_\w+", text)) <= names and not re.search("[<>]|==", text):
-                    self.assertTrue(daemon.values(text), f"{query} shows nothing: {text}")
+                    # A graph ends at its last whole step, so a new series appears with the next one.
+                    until(lambda text=text: daemon.values(text), PATIENCE, f"{query} to show data: {text}")
         done = subprocess.run(
             ["promtool", "check", "metrics"], input=daemon.get("/metrics"), capture_output=True, text=True, check=False
         )
