@@ -52,8 +52,7 @@ constexpr std::array<CommandWord, 20> kCommands{{
      "send a test alert with the labels of a target or consumer to every Alertmanager",
      "sessions --config.file=quorumwatch.yml --severity=critical"},
     {"explain", Command::explain, " [ALERT] [TARGET] [CONSUMER]",
-     "show why an alert is or is not firing, or when a consumer would notify, in the daemon at "
-     "$QUORUMWATCH_URL (default: this host)",
+     "show why an alert or a consumer does or does not notify, in the daemon at $QUORUMWATCH_URL",
      "ReplicationLag orders"},
     {"report", Command::report, " [TARGET]", "print an incident report in Markdown from the daemon's journal",
      "--since=2h"},
@@ -281,8 +280,7 @@ const std::vector<Flag>& all_flags() {
        {Command::run, Command::status, Command::ok_to_stop, Command::explain}},
       {"storage.path",
        "DIR",
-       "directory for alert state, journal and recording (default: $STATE_DIRECTORY, or one for each "
-       "configuration file in ~/.local/state/quorumwatch)",
+       "directory for stored state (default: $STATE_DIRECTORY, or below ~/.local/state/quorumwatch)",
        false,
        set_storage,
        {Command::run, Command::report, Command::record, Command::replay}},
@@ -684,7 +682,7 @@ std::string help_text(std::optional<Command> of) {
   out += fmt::format("  {:<34} {}\n", "--help", "print this text");
   out +=
       "\nexit codes: 0 success, 1 runtime error (once: a probe failed), 2 invalid usage or configuration,\n"
-      "3 problems found (--fail-on, --lint=fatal); ok-to-stop: 0 yes, 1 unknown, 3 no\n";
+      "3 problems found (--fail-on, or check with fatal warnings); ok-to-stop: 0 yes, 1 unknown, 3 no\n";
   return out;
 }
 
