@@ -44,12 +44,13 @@ class SettingWarnings : public testing::Test {
 TEST_F(SettingWarnings, TargetFilesAndTemplatesAreChecked) {
   const auto team = folder.write("team.yml",
                                  "targets:\n- system: postgresql\n  name: db-$(group)\n  username: u\n  "
-                                 "thresholds: {replication_lag: 1h}\n"
+                                 "thresholds: {rebalances: 3}\n"
                                  "  members: {kubernetes: {namespace: n, group_by: cluster}}\n");
   const auto inputs = read_inputs(folder.write("q.yml", "target_files: [team.yml]"), "");
   ASSERT_EQ(inputs.warnings.size(), 1U);
-  EXPECT_THAT(inputs.warnings.front().print(),
-              HasSubstr(team + ":5:16: targets[0].thresholds.replication_lag: 1h is above"));
+  EXPECT_THAT(
+      inputs.warnings.front().print(),
+      HasSubstr(team + ":5:16: targets[0].thresholds.rebalances: the threshold rebalances has no effect"));
 }
 
 TEST_F(SettingWarnings, AnEntryThatAnEarlierOneShadows) {

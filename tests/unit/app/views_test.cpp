@@ -13,6 +13,7 @@
 
 #include "daemon/alerting/evaluation/rule_service.hpp"
 #include "daemon/alerting/health/alerts.hpp"
+#include "daemon/alerting/health/figures.hpp"
 #include "daemon/alerting/health/verdict.hpp"
 #include "daemon/alerting/promql/evaluator.hpp"
 #include "daemon/alerting/promql/parser.hpp"
@@ -274,7 +275,8 @@ class ViewsOfRecording {
       auto& level = levels[fmt::format("{}/{}", row, name(problem.impact))];
       level = std::max(level, problem.stage == health::Stage::waiting || problem.is_excused() ? 1.0 : 2.0);
       if (problem.stage != health::Stage::reported) continue;
-      EXPECT_THAT(table, HasSubstr(fmt::format("{}: {}", row, problem.text.substr(0, 100))));
+      const auto exported = health::stabilize(problem.text, problem.figures, {}, latest_).text;
+      EXPECT_THAT(table, HasSubstr(fmt::format("{}: {}", row, exported.substr(0, 100))));
       is_listed = true;
       is_critical = is_critical || problem.severity == journal::Severity::critical;
     }
