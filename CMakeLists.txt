@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(quorumwatch VERSION 0.7.0 LANGUAGES CXX)
 option(BUILD_TESTING "Build the tests and benchmarks, which need GoogleTest and Google Benchmark" OFF)
 include(cmake/compiler.cmake)
@@ -10,8 +10,8 @@ find_package(Threads REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(ZLIB REQUIRED)
 find_package(Boost 1.81 CONFIG REQUIRED COMPONENTS json url)
-if(Boost_VERSION MATCHES "^1\\.83" AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
-  # clang reports std::aligned_storage in this version's Beast headers, which would fail the presets.
+if(Boost_VERSION VERSION_LESS 1.84 AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  # clang reports std::aligned_storage in the Beast headers of these versions, which would fail the presets.
   target_compile_options(qw_flags INTERFACE -Wno-deprecated-declarations)
 endif()
 find_package(prometheus-cpp CONFIG REQUIRED)

@@ -2,13 +2,12 @@
 name: quorumwatch
 channels: [conda-forge, nodefaults]
 dependencies:
-  - clangxx_linux-64=19
-  - libstdcxx-devel_linux-64=14
+  - gxx_linux-64=16
   - sysroot_linux-64=2.28
-  - cmake
+  - cmake>=4.4
   - ninja
   - pkgconf
-  - python
+  - python=3.15
   - cmark-gfm
   - libboost-devel
   - c-ares

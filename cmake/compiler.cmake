@@ -3,18 +3,17 @@
 set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+# No source uses modules, and a scan for them would preprocess every file twice.
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)
 
 function(qw_refuse_compiler reason)
-  message(FATAL_ERROR "quorumwatch needs GCC 14 or newer, or clang 19 or newer. ${CMAKE_CXX_COMPILER} is ${reason}. "
-                      "Install a suitable compiler (on Debian and Ubuntu: tests/packages build) and select it, for example:\n"
-                      "  CXX=clang++-19 cmake --fresh -B ${PROJECT_BINARY_DIR}\n")
+  message(FATAL_ERROR "quorumwatch needs GCC 16 or newer, or clang 22 or newer. ${CMAKE_CXX_COMPILER} is ${reason}. "
+                      "Install a suitable compiler (see \"Build tools\" in docs/install.md) and select it, for example:\n"
+                      "  CXX=g++-16 cmake --fresh -B ${PROJECT_BINARY_DIR}\n")
 endfunction()
 
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14)
-  qw_refuse_compiler("GCC ${CMAKE_CXX_COMPILER_VERSION}, which miscompiles coroutines")
-elseif(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 19)
-  qw_refuse_compiler("clang ${CMAKE_CXX_COMPILER_VERSION}, which cannot use std::expected from libstdc++")
-elseif(NOT CMAKE_CXX_COMPILER_ID MATCHES "^(GNU|Clang)$")
+if(NOT (CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 16) AND
+   NOT (CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 22))
   qw_refuse_compiler("${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}")
 endif()
 

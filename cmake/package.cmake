@@ -1,7 +1,7 @@
 # The targets `deb`, `tarball` and `rpm` write packages to package/ in the build directory. See deploy/debian and deploy/tarball.
 find_program(DPKG_SHLIBDEPS dpkg-shlibdeps)
-if(NOT DPKG_SHLIBDEPS)
-  return() # not a Debian
+if(NOT DPKG_SHLIBDEPS OR NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  return() # The packages are built on Debian, with GCC.
 endif()
 
 set(debian ${PROJECT_SOURCE_DIR}/deploy/debian)
@@ -28,6 +28,19 @@ install(FILES ${debian}/quorumwatch.yml DESTINATION /etc/quorumwatch ${only_deb}
 install(FILES ${debian}/default DESTINATION /etc/default RENAME quorumwatch ${only_deb})
 install(FILES ${debian}/copyright ${made}/changelog.Debian.gz ${made}/changelog.gz DESTINATION ${CMAKE_INSTALL_DOCDIR} ${only_deb})
 install(FILES ${made}/completion.zsh DESTINATION share/zsh/vendor-completions RENAME _quorumwatch ${only_deb})
+
+# GCC's runtime is newer than the distribution's, so the package has a private copy. The other libraries then use that copy too.
+set(runtime)
+foreach(library libstdc++.so.6 libgcc_s.so.1)
+  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=${library}
+    OUTPUT_VARIABLE path OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+  add_custom_command(OUTPUT ${made}/${library} DEPENDS ${path}
+    COMMAND ${CMAKE_STRIP} --strip-unneeded --remove-section=.comment -o ${made}/${library} ${path} VERBATIM)
+  list(APPEND runtime ${made}/${library})
+endforeach()
+install(FILES ${runtime} DESTINATION lib/quorumwatch ${only_deb})
+# Not relative to $ORIGIN, which the loader ignores in a program with capabilities.
+set_target_properties(quorumwatch PROPERTIES INSTALL_RPATH /usr/lib/quorumwatch)
 
 file(READ ${debian}/description description)
 set(CPACK_GENERATOR DEB)
@@ -63,7 +76,7 @@ include(CPack)
 
 execute_process(COMMAND dpkg --print-architecture OUTPUT_VARIABLE architecture OUTPUT_STRIP_TRAILING_WHITESPACE)
 set(package package/quorumwatch_${package_version}_${architecture})
-add_custom_target(deb DEPENDS quorumwatch manual_files ${made}/changelog.Debian.gz ${made}/changelog.gz
+add_custom_target(deb DEPENDS quorumwatch manual_files ${runtime} ${made}/changelog.Debian.gz ${made}/changelog.gz
   WORKING_DIRECTORY ${PROJECT_BINARY_DIR}
   COMMAND ${debian}/pack ${CMAKE_CPACK_COMMAND}
   COMMAND ${debian}/sbom --version ${package_version} --time ${package_time} ${PROJECT_BINARY_DIR} > ${package}.cdx.json

@@ -5,7 +5,7 @@ option(QW_PRECOMPILED_HEADERS "Parse the headers that most files include once" O
 
 option(QW_UNITY "Compile several files as one, and precompile the project's own headers: faster from scratch, slower after a change" ON)
 if(QW_UNITY)
-  find_program(PYTHON3 python3 HINTS /usr/bin REQUIRED)
+  find_package(Python3 3.15 REQUIRED COMPONENTS Interpreter)
 endif()
 
 option(QW_EDITS_ALONE "In a unity build, compile each source that differs from HEAD by itself, so that the next edit is quick" OFF)
@@ -70,7 +70,7 @@ function(qw_unity target list)
   endforeach()
   string(MD5 key "${times}")
   if(NOT key STREQUAL "${QW_UNITY_KEY_${target}}")
-    execute_process(COMMAND ${PYTHON3} ${script} ${result} OUTPUT_VARIABLE groups COMMAND_ERROR_IS_FATAL ANY)
+    execute_process(COMMAND ${Python3_EXECUTABLE} ${script} ${result} OUTPUT_VARIABLE groups COMMAND_ERROR_IS_FATAL ANY)
     set(QW_UNITY_GROUPS_${target} "${groups}" CACHE INTERNAL "")
     set(QW_UNITY_KEY_${target} ${key} CACHE INTERNAL "")
   endif()

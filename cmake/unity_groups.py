@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3.15
 """Groups source files for a unity build, in which headers and templates are compiled once per group.
 
     unity_groups.py FILE...        full paths; prints "FILE;GROUP;FILE;GROUP..." for qw_unity()

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Breaks and repairs real etcd, Redis and PostgreSQL clusters. A real Alertmanager must page for each, with the shipped rules and routes.
 
 The servers run on loopback, so the test needs no privileges."""

@@ -21,14 +21,17 @@ jobs:
       options: --privileged --init
     steps:
       - name: Install security updates, because the tarball bundles the installed libraries
-        run: apt-get update && apt-get upgrade -y && apt-get install -y --no-install-recommends ca-certificates git
+        run: apt-get update && apt-get upgrade -y && apt-get install -y --no-install-recommends bzip2 ca-certificates git
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Trust the checkout, which belongs to the runner's user
         run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
       - name: Install the dependencies
-        run: tests/packages
+        run: deploy/dependencies/toolchain && tests/packages
       - name: Check that the tag names this version
         run: |
           version=$(deploy/version)

@@ -39,7 +39,7 @@ jobs:
       CCACHE_MAXSIZE: 2G
     steps:
       - name: Install what the steps before the tests need
-        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git python3 zstd
+        run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates git zstd
       - uses: actions/checkout@v7
         with:
           # The lints use the history to identify new files.
@@ -50,6 +50,8 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
+      - name: Install the compiler, CMake, Python, Node.js and Java
+        run: deploy/dependencies/toolchain --tests
       - uses: actions/cache@v5
         with:
           path: /var/cache/ccache

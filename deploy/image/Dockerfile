@@ -3,12 +3,17 @@
 
 # A Debian 12 image. Only the first stage uses it.
 ARG BASE=debian:12-slim
+# An image with /bin/micromamba, which installs the compiler.
+ARG MICROMAMBA=mambaorg/micromamba:2
+
+FROM $MICROMAMBA AS micromamba
 
 FROM $BASE AS build
+COPY --from=micromamba /bin/micromamba /usr/local/bin/
 WORKDIR /src
 # The build dependencies have their own layer, so a change to the source does not reinstall them.
 COPY deploy/dependencies deploy/dependencies
-RUN deploy/dependencies/install package
+RUN deploy/dependencies/install package && deploy/dependencies/toolchain
 COPY . .
 # A preset of CMakePresets.json.
 ARG PRESET=release

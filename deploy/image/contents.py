@@ -1,10 +1,9 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3.15
 """Writes the directories that the Dockerfile's last stage copies into the image.
 
 deploy/image/contents.py PROGRAM DIRECTORY
 """
 
-import subprocess
 import sys
 import tempfile
 from pathlib import Path
@@ -17,16 +16,10 @@ HERE = Path(__file__).resolve().parent
 CHECKOUT = HERE.parents[1]
 
 
-def stripped(program: str) -> bytes:
-    with tempfile.NamedTemporaryFile() as copy:
-        subprocess.run(["strip", "-o", copy.name, program], check=True)
-        return Path(copy.name).read_bytes()
-
-
 def own_files(program: str) -> dict[str, tree.Entry]:
     """The program, its rules, default configuration and licence, and the mount points that the manifests use."""
     entries = {
-        "usr/bin/quorumwatch": tree.file(stripped(program), 0o755),
+        "usr/bin/quorumwatch": tree.file(root.stripped(program), 0o755),
         "etc/quorumwatch/quorumwatch.yml": tree.file((HERE / "quorumwatch.yml").read_bytes()),
         "etc/quorumwatch/config": tree.folder(),
         "usr/share/doc/quorumwatch/copyright": tree.file((CHECKOUT / "deploy/debian/copyright").read_bytes()),
@@ -62,7 +55,7 @@ def given(program: str, directory: str) -> list[debian.Package]:
 
 
 def write(program: str, packages: list[debian.Package], directory: str) -> None:
-    tree.write(root.base(root.needed_packages(program), packages), f"{directory}/base")
+    tree.write(root.base(program, packages), f"{directory}/base")
     tree.write(own_files(program), f"{directory}/program")
     # Writable by the image's user, and by any other user that a runtime puts into group 0.
     tree.write({"quorumwatch": tree.folder(0o770)}, f"{directory}/state")

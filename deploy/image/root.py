@@ -3,6 +3,7 @@ import os
 import re
 import subprocess
 import tempfile
+from pathlib import Path
 
 import debian
 import tree
@@ -10,6 +11,8 @@ import tree
 USER = 65532
 # Besides the owners of the libraries. base-files says which Debian this is, and has the licences that others refer to.
 OTHERS = ("base-files", "ca-certificates", "coreutils", "tzdata")
+# These come with the compiler, not from a Debian package.
+RUNTIME = ("libstdc++.so.6", "libgcc_s.so.1")
 BUNDLE = "etc/ssl/certs/ca-certificates.crt"
 
 
@@ -23,7 +26,22 @@ def libraries(program):
 
 def needed_packages(program):
     """Library: the package that it comes from."""
-    return debian.owners(libraries(program))
+    return debian.owners([path for path in libraries(program) if os.path.basename(path) not in RUNTIME])
+
+
+def runtime(program: str) -> dict[str, tree.Entry]:
+    """GCC's libraries, where the loader looks by default. Debian's build of them has the same licence."""
+    out = {"usr/share/doc/gcc-runtime/copyright": tree.file(Path("/usr/share/doc/libstdc++6/copyright").read_bytes())}
+    for path in map(Path, libraries(program)):
+        if path.name in RUNTIME:
+            out[f"usr/lib/{path.name}"] = tree.file(stripped(path))
+    return out
+
+
+def stripped(path: str | Path) -> bytes:
+    with tempfile.NamedTemporaryFile() as copy:
+        subprocess.run(["strip", "-o", copy.name, path], check=True)
+        return Path(copy.name).read_bytes()
 
 
 def documents_elsewhere(packages):
@@ -36,11 +54,11 @@ def documents_elsewhere(packages):
     return found - {one.name for one in packages}
 
 
-def base(owners, packages):
+def base(program, packages):
     """The layer below the program."""
     known = {one.name: one for one in packages}
-    out = {}
-    for library, package in owners.items():
+    out = runtime(program)
+    for library, package in needed_packages(program).items():
         out.update(known[package].resolved(debian.canonical(library)))
     # libmariadb loads its authentication plugins at run time.
     plugins = known["libmariadb3"].entries

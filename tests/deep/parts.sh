@@ -156,7 +156,7 @@ deep_packages() {
 deep_kubernetes() { might "the chart on real nodes" tests/deep/kubernetes; }
 
 deep_platforms() {
-  might "GCC 14 on Debian 13" tests/deep/platforms/debian13
+  might "Debian 13" tests/deep/platforms/debian13
   might "conda-forge" tests/deep/platforms/conda
   might "arm64 under QEMU" tests/deep/platforms/arm64
 }

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Pastes every block of the systems' README.md pages into the real server, asks it through the printed configuration, and again with less.
 
     tests/e2e/accounts_test.py [Accounts.test_redis]

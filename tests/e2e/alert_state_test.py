@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """What the daemon remembers of its alerts: over kill -9 at any moment, a full disk and a damaged file.
 
     QW_BUILD_DIR=build/release tests/e2e/alert_state_test.py

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A minimal configuration pages: real Redis servers, the built-in rules, and a real Alertmanager with the shipped alertmanager.yml."""
 
 import json

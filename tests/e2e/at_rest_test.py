@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """What the daemon takes while all is well: it wakes seldom. tests/bench has the figures."""
 
 import glob

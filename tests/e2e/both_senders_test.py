@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The daemon and a real Prometheus with the exported rules send the same alerts about broken Redis servers."""
 
 import json

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A configuration can be checked, and its rules exported, on a machine that has none of the daemon's secrets."""
 
 import json

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The configuration and the storage directory of each release still open. See tests/e2e/compat/README.md.
 
 QW_BUILD_DIR=build/release tests/e2e/compatibility_test.py

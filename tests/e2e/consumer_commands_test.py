@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """`status` and `explain` show why the consumer groups of a real Redis stream are quiet."""
 
 import json

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Asks the demo's Prometheus every query of the shipped dashboards, at rest and while things are broken: each must return something,
 and the panel that is for a break must show it. dashboards/live.py checks the words and colours that the panels display.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """What a real Alertmanager receives from the smallest configuration, and what the daemon reports if it cannot deliver."""
 
 import http.server

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Tries the demo as a new user would: start, look through Prometheus, break, look again, heal, Ctrl-C, nothing left behind."""
 import gzip
 import json

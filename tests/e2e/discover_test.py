@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """`quorumwatch discover` on a machine with real servers: what it prints passes `check`, and every member of it answers the daemon.
 
     tests/e2e/discover_test.py [Discover.test_kafka]

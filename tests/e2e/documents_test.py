@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Every code block of every document is run, or is listed with the test that runs it or the reason why nobody does (tests/e2e/docs).
 
     tests/e2e/documents_test.py [Documents.test_blocks]

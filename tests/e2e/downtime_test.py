@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A daemon that returns after a day pages only for the faults that it still finds. Redis and Alertmanager are real."""
 
 import json

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """What a foreign web page can make a browser request, and when the commands send a login."""
 
 import contextlib

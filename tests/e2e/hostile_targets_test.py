@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """One hung, one slow-loris, one gigabyte-sending and one dead-DNS target among 100.
 
 The 96 healthy targets are one real redis-server, asked once a second each. Two daemons run at the same time, so that both

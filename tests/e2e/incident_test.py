@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Plays deploy/demo/incident: its alerts arrive at Alertmanager in their order, and the page, the report and the dashboard of locks tell of them.
 
 QW_BUILD_DIR=build/release tests/e2e/incident_test.py

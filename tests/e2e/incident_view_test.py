@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A Redis primary freezes twice, and the daemon restarts in between. Both episodes are one incident, which stays readable.
 
 QW_BUILD_DIR=build/release tests/e2e/incident_view_test.py

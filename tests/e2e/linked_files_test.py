@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Every kind of file that the configuration names works through symbolic links, as in a Kubernetes Secret volume or certbot's live/ directory."""
 
 import json

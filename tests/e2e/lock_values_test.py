@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A lock's value can release the lock, so the daemon shows and stores it only if it is a member's name."""
 
 import gzip
@@ -24,7 +24,7 @@ class LockValues(Watching):
         """`put` is the command that writes a value to the key `leader`."""
         self.write("status.json", json.dumps({"name": "job-1", "leads": True}))
         self.lab("host", "job")
-        server = ("/usr/bin/python3", "-m", "http.server", "8080", "--directory", self.path(""))
+        server = ("python3.15", "-m", "http.server", "8080", "--directory", self.path(""))
         job = self.lab("run", "--at", "job", "job", "--", *server)["address"] + ":8080"
         self.shell(f"{put} job-1")
         daemon = self.watch(

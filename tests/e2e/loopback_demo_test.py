@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Runs the demo without privileges: as an ordinary user, and as root in an ordinary container."""
 
 import contextlib
@@ -23,6 +23,8 @@ AS_CONTAINER_ROOT = ["setpriv", "--bounding-set=-sys_admin,-net_admin"] if IS_RO
 STANDARD_PORTS = {2379, 2380, 5432, 6379, 26379, 9090, 9093, 10979}
 # The longest delay of an alert below: a threshold of 30 s, and `for: 1m`.
 ALERT_DELAY = 90
+# Without the sbin directories, as an ordinary user has it.
+PATH = "PATH=/usr/local/bin:/usr/bin:/bin"
 
 
 class LoopbackDemo(unittest.TestCase):
@@ -39,7 +41,7 @@ class LoopbackDemo(unittest.TestCase):
     def start(self, prefix, *options):
         self.copy()
         # The demo must ignore the settings for the user's own servers.
-        self.prefix = [*prefix, "env", "-iC", str(self.root), "PATH=/usr/bin:/bin", "PGSERVICE=mine", "ETCD_NAME=mine"]
+        self.prefix = [*prefix, "env", "-iC", str(self.root), PATH, "PGSERVICE=mine", "ETCD_NAME=mine"]
         self.log = self.root / "output"
         with self.log.open("w") as log:
             command = [*self.prefix, "deploy/demo/run", "--no-build", *options]
@@ -161,7 +163,7 @@ class LoopbackDemo(unittest.TestCase):
         installer = self.root / "tests/packages"
         installer.write_text('#!/bin/sh\nkill -INT "$PPID"\nexec sleep infinity\n')
         installer.chmod(0o755)
-        command = [*AS_USER, "env", "-iC", str(self.root), "PATH=/usr/bin:/bin", "deploy/demo/run"]
+        command = [*AS_USER, "env", "-iC", str(self.root), PATH, "deploy/demo/run"]
         stopped = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=False)
         self.assertIn("removing everything", stopped.stdout)
         self.assertEqual((stopped.returncode, stopped.stderr), (0, ""))

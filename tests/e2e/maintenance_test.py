@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """`ok-to-stop` with failover managers, and the documented drain on a real API server."""
 
 import json

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A daemon that finds the members of a real etcd cluster in a file: a member is added, the leader is killed, the file is broken,
 taken away and replaced as Kubernetes replaces it, all without a reload and without a counter that begins anew.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Small or permitted inputs that expand: the real program refuses them, and stays within the chart's memory limit."""
 
 import concurrent.futures

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Three daemons measure each other over the delay line while its links are cut, cut one way and made long one way: the matrix of
 their pages must show each as it is, and none of it as a clock that is wrong.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A real Alertmanager with deploy/alertmanager.yml and deploy/quorumwatch.tmpl: which notifications a fault causes, and what they say.
 
 The alerts have the labels and annotations that the unit tests of the rules expect, and the daemon's group label. All cases are posted at

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """`quorumwatch ok-to-stop` with three real etcd voters, whose loopback addresses stand for hosts."""
 
 import json

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Servers beyond the daemon's size limits, with the Helm chart's 256 MiB as the limit of its data: it stays up, says what it leaves out and how to fix
 that, and keeps the leaders in view."""
 

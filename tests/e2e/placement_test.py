@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Five daemons share targets that one of them at a time asks: two are killed and come back, and the five are cut in two. Each target must
 be asked all the time, by one daemon unless they cannot see each other, and its alert must stay the same one in a real Alertmanager.
 

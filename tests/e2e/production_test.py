@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Follows docs/production.md with real PostgreSQL, Redis, Prometheus and Alertmanager, in a network namespace without any route.
 
 The blocks run as printed, with the printed host names and addresses. Only these things differ: the absolute paths are in a temporary

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The route and the shadow mode of docs/production.md, with a real Alertmanager and Prometheus.
 
 tests/deep/senders runs both senders with real faults and the printed intervals."""

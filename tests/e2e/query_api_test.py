@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The daemon as a data source of Grafana: what it answers beside a real Prometheus that scrapes it, for the same requests.
 
     QW_BUILD_DIR=build/release tests/e2e/query_api_test.py

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The examples in the README.md of probes/systems/kubernetes and probes/systems/application.
 
 Kubernetes and client-go are the real ones. answers/ was recorded from Patroni 4.1.5, Vault 2.0.1 and MirrorMaker 3.9.2 (tests/deep/recipes). The answers of Spring Cloud Kubernetes

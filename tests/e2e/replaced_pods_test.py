@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Daemons that live like the Pods of a DaemonSet: each start has a new address and empty storage, and only DNS lists the others."""
 
 import collections

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The incident report of a cluster that was broken and healed, and of a daemon that was killed in between: each break in order, with
 its time within an interval.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A path in `rules.external_url` works behind a real nginx, whether nginx passes it on or removes it."""
 
 import html

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The runbooks where nothing is as in the demo: TLS, logins and client certificates, secrets as credentials, settings of one's own.
 Set up as dashboards/runbooks/VARIABLES.md says. ZooKeeper, clocks and the network know no login, and are left to runbooks_test.py.
 

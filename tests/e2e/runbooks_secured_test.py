@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Pastes the first commands of the served runbooks into an empty shell, against real servers with TLS, logins and IPv6 addresses.
 The shell gets no variable that the page does not set. The servers that are slow to start run only with QW_DEEP=1.
 

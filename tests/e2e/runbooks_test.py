@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Runs every command of every runbook in the demo, as printed: exit code 0, and some output. What changes something comes after what only
 looks (dashboards/runbooks/README.md).
 Blocks that start one of Kafka's tools run only with QW_DEEP=1."""

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Every view shows what a setting does: `check`, the log, `once`, the target's page, `explain` and `status`."""
 
 import json

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """docs/signals.md and its example rule file, with promtool and the daemon's own engine. demo_test.py tries them on real faults."""
 
 import json

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """`quorumwatch status` reports the running daemon's verdict while a real Redis server fails."""
 
 import json

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The status page in a real browser, of a daemon that watches real servers: what it shows is what the API says, changes arrive
 without a reload, a fault stands at the top of a phone, and the browser has nothing to complain about.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Every file that the daemon stores survives damage, a newer format, I/O errors and a wrong clock.
 
 Each test applies one fault to all rows of FILES, in a copy of a release's storage directory."""
@@ -200,7 +200,7 @@ class StoredFiles(unittest.TestCase):
 
     def check_wrong_clock(self, seconds):
         library, offset = self.site.folder / "wrong_clock.so", self.site.folder / "offset"
-        subprocess.run(["clang-19", "-DWITH_CLOCK_GETTIME", "-shared", "-fPIC", "-o", library, WRONG_CLOCK], check=True)
+        subprocess.run(["cc", "-DWITH_CLOCK_GETTIME", "-shared", "-fPIC", "-o", library, WRONG_CLOCK], check=True)
         offset.write_bytes(struct.pack("q", seconds))
         wrapper = ("env", f"LD_PRELOAD={library}", f"QW_CLOCK_AHEAD={offset}")
         # Only a journal file that has a successor can expire.
@@ -230,7 +230,7 @@ class StoredFiles(unittest.TestCase):
 
 if __name__ == "__main__":
     if missing := [
-        tool for tool in ("redis-server", "openssl", "unshare", "ip", "strace", "clang-19") if not shutil.which(tool)
+        tool for tool in ("redis-server", "openssl", "unshare", "ip", "strace", "cc") if not shutil.which(tool)
     ]:
         print("needs " + ", ".join(missing))
         sys.exit(77)

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The program accepts the forms that people type: other names of systems, short alert names, and a file or a pipe for `once`."""
 
 import json

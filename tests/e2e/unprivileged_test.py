@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The daemon as nobody, without a capability: every method that the kernel allows works, and what it does not allow is named
 together with the setting that would allow it. And without a file: it watches its own host.
 
@@ -140,7 +140,7 @@ class Unprivileged(unittest.TestCase):
         with open(script, "w", encoding="ascii") as file:
             file.write(SANDBOX)
         self.start("defaults: {interval: 1s, timeout: 900ms}\ntargets: [{system: host, name: here}]\n",
-                   sandbox=["/usr/bin/python3", script])
+                   sandbox=["python3.15", script])
         self.until(lambda: self.values("host_source_up", source="kernel_clock") == [0.0], "the refusal of the kernel's clock")
         self.assertEqual(self.values("host_source_up", source="tcp"), [0.0])
         self.assertEqual(self.values("probe_success", target="here"), [1.0])

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Without --storage.path, a daemon keeps its state in the user's state directory, and the commands find it there."""
 
 import gzip

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Probes real servers with a usual mistake in the target. The error must name the key that fixes it.
 
 Each column of the conformance suite has a row in SETUPS. The servers use their own TLS. Those that are slow to start need QW_DEEP=1.

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """--web.config.file as exporter-toolkit defines it: TLS and basic auth, changed by a reload, never half.
 
     QW_BUILD_DIR=build/release tests/e2e/web_config_test.py

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A person silences a page with its link, and the harm then grows: real servers, the daemon, and Alertmanager with the shipped files."""
 
 import json

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Configurations as people get them wrong: each message names the line, the cause and the cure, and none a secret.
 
 QW_BUILD_DIR=build/release tests/e2e/wrong_configurations_test.py

@@ -118,4 +118,4 @@ def is_python(path):
         return path.endswith(".py")
     with open(os.path.join(ROOT, path), "rb") as file:
         line = file.readline()
-    return line.startswith(b"#!") and b"python3" in line
+    return line.startswith(b"#!") and b"python" in line

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The plans of the campaign of random faults, and what a run derives from its clients."""
 
 import collections

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """One fault, one page: the recordings of tests/support/multi_host, replayed through the built-in rules."""
 
 import datetime

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Replays the recorded cells of the conformance suite through the shipped rules, in simulated time. Needs no server."""
 
 import argparse

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Replays kept runs of the campaign through this build and scores them. Fails if a run of the corpus gets worse."""
 
 import argparse

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Checks that an alert that `alerting.relabel` drops hides nothing in `replay --sends`, as in the daemon."""
 
 import gzip

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Checks that each shipped alert fires on what a probe reported, and that its text names what was broken. Needs no server.
 
 alerts/NAME.rec.gz is a recording that ends during the fault. Its last round is repeated until the alert's `for:` period has passed.

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A silence for `host=NAME` covers everything that follows from that host being down, except an outage."""
 
 import json

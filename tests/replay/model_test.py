@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Checks the simulator's model against recordings of real servers, and runs the scenarios of past faults."""
 
 import re

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A target's labels reach its alerts, even if the verdict's gauges have labels with the same names."""
 
 import json

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Replays the untidy installation: healthy consumers with irregular habits never page, and broken ones page on time.
 
 To record it again after a change to support/untidy/habits.py:

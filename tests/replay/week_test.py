@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Simulates a week of the healthy installation in tests/simulator/week.txt, which must send no page and few warnings."""
 
 import collections

@@ -1,4 +1,4 @@
-"""What the Python tests share. Their first line puts tests/ on the module path, so run them from the top of the checkout."""
+"""What the Python tests share. Their first line names tests/python, so run them from the top of the checkout."""
 
 import os
 

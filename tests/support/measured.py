@@ -6,7 +6,6 @@ import json
 import mmap
 import os
 import re
-import shutil
 import struct
 import subprocess
 import time
@@ -47,7 +46,7 @@ class LoopHolds:
         shim = os.path.join(folder, "loop_hold.so")
         subprocess.run(
             [
-                shutil.which("clang-19") or "cc",
+                "cc",
                 "-O2",
                 "-shared",
                 "-fPIC",

@@ -31,7 +31,7 @@ class Item(NamedTuple):
 def install(source=SOURCE):
     """Installs the locked packages of `source` into .cache/ once, and returns their directory."""
     if not (shutil.which("node") and shutil.which("npm")):
-        raise Unavailable("node or npm is missing; tests/packages installs them")
+        raise Unavailable("Node.js 26 with npm is not installed")
     with open(os.path.join(source, "package-lock.json"), "rb") as file:
         folder = os.path.join(
             ROOT, ".cache", f"grafana-{os.path.basename(source)}-{hashlib.sha256(file.read()).hexdigest()[:12]}"

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Selects tests for tests/run, from the list that CMake writes (cmake/tests.cmake).
 
 Prints one line for each build that is needed: the preset, a pattern for ctest, and the targets to build.

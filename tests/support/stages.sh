@@ -10,7 +10,7 @@ export ASAN_OPTIONS=${ASAN_OPTIONS:-detect_leaks=1:strict_string_checks=1:detect
 export UBSAN_OPTIONS=${UBSAN_OPTIONS:-print_stacktrace=1}
 export TSAN_OPTIONS=${TSAN_OPTIONS:-halt_on_error=1:second_deadlock_stack=1}
 for tool in ASAN TSAN UBSAN; do
-  export ${tool}_SYMBOLIZER_PATH=/usr/bin/llvm-symbolizer-19
+  export ${tool}_SYMBOLIZER_PATH=/usr/bin/llvm-symbolizer-22
 done
 
 # CPU seconds of the whole machine: the lab's servers are no children of this script.

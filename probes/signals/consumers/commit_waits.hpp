@@ -3,6 +3,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <ranges>
 
 #include "daemon/core/base/time.hpp"
 
@@ -29,11 +30,10 @@ class CommitWaits {
  private:
   template <class Order>
   Nanoseconds first_but_one(Order order) const {
-    auto known = seconds_;
-    const auto end = known.begin() + std::min<std::ptrdiff_t>(count_, std::ssize(known));
-    if (end == known.begin()) return {};
-    std::sort(known.begin(), end, order);
-    return std::chrono::seconds(known[end - known.begin() > 2 ? 1 : 0]);
+    const auto known = seconds_ | std::views::take(count_);
+    std::array<std::uint32_t, 2> first{};
+    std::ranges::partial_sort_copy(known, first, order);
+    return std::chrono::seconds(first[known.size() > 2 ? 1 : 0]);
   }
 
   static constexpr std::int64_t kMaxSeconds = 30 * 86'400;

@@ -30,14 +30,18 @@ inside() {
   mkdir -p "$root/src"
   unshare --mount --propagation private bash -c '
     mount -t proc proc "$0/proc" && mount --rbind /dev "$0/dev" && mount --rbind /sys "$0/sys" && mount --bind -o ro "$1" "$0/src" &&
-    exec chroot "$0" env -i -C /src PATH=/usr/sbin:/usr/bin HOME=/root LANG=C.UTF-8 "${@:2}"' "$root" "$source_dir" "$@"
+    exec chroot "$0" env -i -C /src PATH=/usr/local/bin:/usr/sbin:/usr/bin HOME=/root LANG=C.UTF-8 "${@:2}"' "$root" "$source_dir" "$@"
 }
 
 # install_packages NAME...: also installs the build tools, and the programs that unit tests run.
 install_packages() {
-  set -- cmake ninja-build ccache pkgconf python3 cmark-gfm promtool openssl "$@"
+  set -- binutils ca-certificates ninja-build ccache pkgconf cmark-gfm promtool openssl "$@"
   inside sh -c 'apt-get -q update && DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends "$@"' sh "$@" >"$root.log" 2>&1 ||
     { tail -n 20 "$root.log"; exit 1; }
+  command -v micromamba >/dev/null || unavailable "micromamba is not installed"
+  install "$(command -v micromamba)" "$root/usr/bin"
+  cp /etc/ssl/certs/ca-certificates.crt "$root/etc/ssl/certs"
+  inside deploy/dependencies/toolchain --check 2>/dev/null || inside deploy/dependencies/toolchain
 }
 
 # build DIRECTORY CMAKE-ARGUMENTS...: the daemon and the unit tests, without optimisation.

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Checks that the panels agree with the alerts, whether or not Prometheus has the series ALERTS.
 
 tests/e2e/dashboards/alerts_test.py

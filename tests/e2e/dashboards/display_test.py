@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Checks the text and colours of the panels for given query results, including those that the demo never produces.
 
 tests/e2e/dashboards/display_test.py

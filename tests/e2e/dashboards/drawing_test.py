@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Draws every dashboard in Chromium from recorded faults, and compares what it displays with what the daemon said.
 
 tests/e2e/dashboards/drawing_test.py             also saves the pictures in .cache/screenshots/dashboards
@@ -186,7 +186,7 @@ class Installation(DrawingCase):
                 shown = [
                     (one["name"], one["text"], one["color"]) for one in self.drawn(board, "fault").items(title, kind)
                 ]
-                self.assertTrue(any(all(map(re.fullmatch, patterns, one)) for one in shown), shown)
+                self.assertTrue(any(all(map(re.fullmatch, patterns, one, strict=False)) for one in shown), shown)
 
     def test_one_incident_is_one_mark(self):
         marks = [mark for mark in self.drawn("overview", "fault").marks if mark["title"] == "Incident"]

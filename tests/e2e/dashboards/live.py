@@ -125,7 +125,7 @@ class LivePanels:
 
     def _wait_for_item(self, board, title, *patterns):
         until(
-            lambda: any(all(map(re.fullmatch, patterns, item)) for item in self.items(board, title)),
+            lambda: any(all(map(re.fullmatch, patterns, item, strict=False)) for item in self.items(board, title)),
             PATIENCE,
             lambda: f"{board}: {title} to display {patterns}. It displays {self.items(board, title)}",
             pause=0.5,

@@ -159,6 +159,7 @@ COMMANDS = [
     (r"deploy/build-package tarball rpm$", ByHand("it compiles again; tests/deep/formats builds the same targets")),
     (r"(sha256sum -c quorumwatch-|(mkdir|tar|ln|test|cp) .*/opt/quorumwatch)", Elsewhere("tests/deep/formats", 'documented("sha256sum")')),
     (r"dnf install \S*quorumwatch\S*\.rpm$", ByHand("it needs an RPM-based distribution; tests/deep/formats installs the package with rpm")),
+    (r"deploy/dependencies/toolchain --check$", Elsewhere("tests/packages", "deploy/dependencies/toolchain --check")),
     (r"deploy/dependencies/install build$", Elsewhere("tests/run", "tests/packages build all")),
     (r"micromamba create .*environment\.yml", Elsewhere("tests/deep/platforms/conda", "micromamba create")),
     (r"cmake -G Ninja -B build\b", Elsewhere("tests/deep/platforms/conda", "cmake -G Ninja")),

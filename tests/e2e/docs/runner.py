@@ -152,7 +152,7 @@ class Runner:
         head = "".join(f"#include {name}\n" for name in ("<gtest/gtest.h>", '"tests/support/lab/lab.hpp"'))
         body = re.sub(r"^\s*\.\.\.$", "", text, flags=re.M)
         self.write("block.cpp", head + "namespace qw {\n" + body + "}\n")
-        return self.run("clang++-19", "-std=c++23", "-fsyntax-only", "-Wall", "-Wno-unused-variable", "-I", ROOT, "block.cpp")
+        return self.run("c++", "-std=c++23", "-fsyntax-only", "-Wall", "-Wno-unused-variable", "-I", ROOT, "block.cpp")
 
     # Commands.
 

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Two clustered Alertmanagers with the routes and the times of deploy/alertmanager.yml."""
 
 import json

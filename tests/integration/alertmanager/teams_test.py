@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Two teams share a daemon. The daemon and a real Prometheus evaluate the shipped rules, and one Alertmanager routes by team."""
 
 import http.server

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The recipes for lag in probes/systems/application/README.md, with the real programs.
 
 With QW_DEEP=1, the thresholds keep their defaults, and the alerts must fire instead of only being pending."""

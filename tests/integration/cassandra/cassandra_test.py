@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A ring of Cassandra through a cut with a change of schema, the replacement of a node, and the loss of two nodes."""
 
 import functools

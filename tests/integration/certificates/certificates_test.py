@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Certificates as clients see them: behind HAProxy, after STARTTLS, and in files."""
 
 import datetime
@@ -21,7 +21,7 @@ commonName = supplied
 """
 # aiosmtpd looks up this host's name for each greeting, which hangs in the lab unless the name is in /etc/hosts.
 SMTPD = (
-    "/usr/bin/python3",
+    "python3.15",
     "-c",
     "import socket, aiosmtpd.main; socket.getfqdn = lambda: 'mail.example'; aiosmtpd.main.main()",
     "-n",

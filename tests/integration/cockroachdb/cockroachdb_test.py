@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Web servers that answer as nodes of CockroachDB 19.2 do: the lab has no such server."""
 
 from support.pasting import printed
@@ -23,7 +23,7 @@ class Cockroachdb(Watching):
                     "run",
                     f"node-{number}",
                     "--",
-                    "/usr/bin/python3",
+                    "python3.15",
                     "-m",
                     "http.server",
                     "-d",

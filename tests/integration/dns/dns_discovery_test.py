@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The members of an etcd target follow the SRV records of a real DNS server."""
 
 from support.watching import Watching, main

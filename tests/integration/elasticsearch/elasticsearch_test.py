@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The faults that only Elasticsearch and OpenSearch have, on real servers."""
 
 import os

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """What stands between clients and a leader: HAProxy, names, certificates."""
 
 import contextlib
@@ -197,7 +197,7 @@ class FailoverPath(Watching):
             return self.lab("run", name, "--", "nsd", "-d", "-c", self.path(name + ".conf"))["address"]
 
         new, old, twin = zone("new", 8, "10.0.0.2"), zone("old", 7, "10.0.0.1"), zone("twin", 8, "10.0.0.1")
-        weighted = self.lab("run", "weighted", "--", "/usr/bin/python3", "-c", WEIGHTED)["address"]
+        weighted = self.lab("run", "weighted", "--", "python3.15", "-c", WEIGHTED)["address"]
         self.write("hosts", "".join(f"10.0.1.{n} large.example\n" for n in range(1, 121)))
         resolver = dnsmasq(
             self,

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A producer writes 100,000 events with known faults to Kafka and to a Redis stream: exactly these are counted."""
 
 import json

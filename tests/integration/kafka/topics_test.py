@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """With a real broker: the owners of late partitions, the message counter of each topic, and dead letters."""
 
 import json

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The recipes of docs/discovery.md on a real API server, with the chart's Role and Pod objects that point at real PostgreSQL servers.
 
 There is no kubelet: the test writes each Pod's status, and a Pod that is deleted in order stays terminating. QW_DEEP=1 adds 5,000 Pods.

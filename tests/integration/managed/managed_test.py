@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Logins with OAuth and AWS IAM: real servers behind stand-ins for the cloud services.
 
 Everything runs in a network namespace that has only loopback, and every endpoint is overridden, so no cloud or metadata address is contacted.

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """MongoDB replica sets and a sharded cluster. One short test always runs, and the others with QW_DEEP=1."""
 
 import os

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A daemon runs on every node, and the primary's node is cut off. No daemon reaches both sides, but Prometheus does."""
 
 import json

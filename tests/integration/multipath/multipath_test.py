@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A socket that answers as multipathd does, and a folder that stands for sysfs: the lab has no device mapper."""
 
 import json

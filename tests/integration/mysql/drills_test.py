@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Repairs a MariaDB split brain in the runbook's order."""
 
 import shutil

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Galera through a backup, a restart, a network partition, a second primary component and the loss of its quorum."""
 
 import contextlib

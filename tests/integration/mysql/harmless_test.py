@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Probing must not use up the connections of MariaDB or PostgreSQL, or get the daemon's host blocked."""
 
 import subprocess

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A MariaDB server that reports the version suffix of Cloud SQL."""
 
 import gzip

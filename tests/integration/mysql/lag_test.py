@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Where the lag of a MariaDB replica is."""
 
 from integration.mysql.sides_test import write

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """MariaDB through switch-overs, a cut, a second writer and TLS. QW_HANDOVERS: the number of switch-overs (default 15)."""
 
 import os
@@ -133,7 +133,7 @@ class Mariadb(MysqlCluster):
         (address,) = self.servers("mysql", "--tls", "--members", "1")
         with socket.create_connection((address, 3306)) as real:
             greeting = real.recv(1000)
-        frozen = self.lab("run", "frozen", "--", "/usr/bin/python3", "-c", FREEZES, greeting.hex())["address"]
+        frozen = self.lab("run", "frozen", "--", "python3.15", "-c", FREEZES, greeting.hex())["address"]
         self.write("mysql.password", "lab")
         daemon = self.watch(
             f"- {{system: mysql, name: shop, members: [{address}, {frozen}], username: lab, password_file: mysql.password,\n"

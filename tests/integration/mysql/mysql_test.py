@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """MySQL with a second writer, without GTIDs, and a replication group that loses its primary."""
 
 from integration.mysql.mysql_cluster import WRITE, MysqlCluster, sql

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The server's messages can quote rows, and the daemon's pages need no login."""
 
 from support.lab.qwlab import mysql

@@ -1,4 +1,4 @@
-// Our STAMP beside independent codecs (python3-scapy as reflector and as sender, tshark as reader), over IPv4
+// Our STAMP beside independent codecs (scapy as reflector and as sender, tshark as reader), over IPv4
 // and IPv6, and what an unprivileged process may do in a network namespace of its own.
 #include <fcntl.h>
 #include <fmt/format.h>

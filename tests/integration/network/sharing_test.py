@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Daemons in a mesh fetch each other's observations, and send their login only to the daemons in placement.peers."""
 
 import json

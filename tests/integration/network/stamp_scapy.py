@@ -1,4 +1,4 @@
-#!/usr/bin/python3
+#!/usr/bin/env python3.15
 """An independent STAMP codec (scapy.contrib.stamp) at the other end of a packet.
 
 stamp_scapy.py reflect ADDRESS        prints its port, then reflects until standard input ends; tells when the answer before
@@ -12,6 +12,9 @@ import socket
 import struct
 import sys
 import time
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[3] / ".cache/python"))
 
 from scapy.contrib.stamp import (ErrorEstimate, STAMPSessionReflectorTestUnauthenticated,
                                  STAMPSessionSenderTestUnauthenticated, STAMPTestTLV)

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Two nodes of Pacemaker without fencing lose the link between them."""
 
 from integration.pacemaker.pacemaker_pair import PacemakerPair

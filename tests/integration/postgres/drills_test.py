@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Repairs a PostgreSQL split brain in the runbook's order. The tests with Patroni run only with QW_DEEP=1."""
 
 import glob

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Where the lag of a PostgreSQL standby is."""
 
 from integration.postgres.sides_test import sql, write

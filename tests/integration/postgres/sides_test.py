@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The advice in a PostgreSQL split brain, and read-only primaries."""
 
 import glob

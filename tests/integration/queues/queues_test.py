@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Workers of RabbitMQ, Redis Streams, NATS and Temporal meet a poison message, hang and die; nodes are cut off."""
 
 import os

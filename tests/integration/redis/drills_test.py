@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Repairs a Redis split brain in the runbook's order, and runs the runbook's planned failover."""
 
 import contextlib

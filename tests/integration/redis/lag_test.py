@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """What the alerts and `status` say about a Redis replica that lags, cannot synchronize or is not promoted."""
 
 import contextlib

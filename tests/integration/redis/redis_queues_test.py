@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Redis as a job queue: a real Celery worker on a list, and streams that are trimmed or emptied by their workers.
 
 QW_REDIS_BINARY selects another Redis or Valkey."""
@@ -34,7 +34,7 @@ class RedisQueues(Watching):
             "run",
             name,
             "--",
-            "/usr/bin/python3",
+            "python3.15",
             "-m",
             "celery",
             "--workdir",
@@ -48,7 +48,7 @@ class RedisQueues(Watching):
         )
 
     def send_tasks(self, count):
-        self.shell(f"/usr/bin/python3 -c 'import tasks; [tasks.work.delay() for _ in range({count})]'")
+        self.shell(f"python3.15 -c 'import tasks; [tasks.work.delay() for _ in range({count})]'")
 
     def test_lists(self):
         self.paste("redis-lists")

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A firewall blocks new connections from other hosts, while the daemon's established connections keep working."""
 
 import json

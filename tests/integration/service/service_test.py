@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Servers that answer every probe, but do not do their clients' work. The conformance suite has the disk faults."""
 
 import contextlib

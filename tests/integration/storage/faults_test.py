@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """A daemon whose own disk is the fault must page as fast as a healthy one.
 
 Three daemons watch the same real Redis pair and notify a real Alertmanager. The storage of one is frozen (fsfreeze) while it serves two slow

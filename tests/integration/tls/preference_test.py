@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Without a `tls` key, PostgreSQL and MySQL use TLS if it works, and plain text otherwise."""
 
 import contextlib

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """The client libraries must not log in to a server whose certificate has the wrong CA or the wrong name.
 
 Their defaults differ between versions, so tests/deep/platforms runs this with each platform's libraries too.

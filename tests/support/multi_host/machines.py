@@ -74,7 +74,7 @@ class Machines:
     def redis_with_clocks(self):
         """A redis-server that gives `redis-N` and `sentinel-N` the clock of set_redis_clock(N)."""
         subprocess.run(
-            ["clang-19", "-shared", "-fPIC", "-o", self.directory / "wrong_clock.so", _HERE / "wrong_clock.c"],
+            ["cc", "-shared", "-fPIC", "-o", self.directory / "wrong_clock.so", _HERE / "wrong_clock.c"],
             check=True,
         )
         for number in range(1, len(self.machines) + 1):

@@ -1,7 +1,7 @@
 set(toy ${CMAKE_CURRENT_BINARY_DIR})
 add_custom_command(
   OUTPUT ${toy}/toy.cpp ${toy}/toy_test.cpp
-  COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/extract.py ${PROJECT_SOURCE_DIR}/probes/README.md ${toy}
+  COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/extract.py ${PROJECT_SOURCE_DIR}/probes/README.md ${toy}
   DEPENDS extract.py ${PROJECT_SOURCE_DIR}/probes/README.md
   VERBATIM)
 # Its own registry is linked before the library's, which then stays out.

@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/env python3.15
 """Writes the C++ code blocks of probes/README.md to a directory: extract.py README OUT
 
 A block's info string names its file ("```cpp probes/systems/toy/toy.cpp").

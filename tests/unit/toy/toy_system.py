@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """Tests the example of probes/README.md, built as printed: toy_system.py PROGRAM UNIT_TEST"""
 import http.server
 import json

@@ -24,6 +24,11 @@ _OPENED = {
 }
 
 
+def _java():
+    """Debian's own runtime. Cassandra 5 installs a security manager, which Java 24 and later refuse."""
+    return str(min(Path("/usr/lib/jvm").glob("java-[12][0-9]-openjdk-*/bin/java"), default="java"))
+
+
 def add_arguments(parser):
     parser.add_argument("--members", type=int, default=3, help="nodes (default 3)")
     parser.add_argument(
@@ -164,7 +169,7 @@ def _process(keeper, options, name):
     if options.replace:
         properties["replace_address_first_boot"] = hosts[options.replace]["address"]
     command = [
-        "java",
+        _java(),
         "-Xmx384m",
         *jvm.FLAGS,
         f"-javaagent:{next(Path(options.jars).glob('jamm-*.jar'))}",

@@ -12,7 +12,7 @@ def release(lab_folder: str, server: str = "*") -> None:
             lines = path.read_text(encoding="utf-8").splitlines()
             pid, (_, segment) = lines[0], lines[6].split()
             existing = [line.split() for line in Path("/proc/sysvipc/shm").read_text(encoding="ascii").splitlines()]
-        except (OSError, IndexError, ValueError):
+        except OSError, IndexError, ValueError:
             continue  # The server had not created its segment yet.
         # The creator must match, because the ID may belong to another program by now.
         for owner in (fields[7] for fields in existing if (fields[1], fields[4]) == (segment, pid)):
