@@ -20,10 +20,11 @@ endif()
 # clang uses the system's standard library, which can be much older than clang itself.
 include(CheckCXXSourceCompiles)
 check_cxx_source_compiles([[
-#include <expected>
-int main() { return *std::expected<int, int>(0); }
+#include <version>
+static_assert(_GLIBCXX_RELEASE >= 14);
+int main() {}
 ]] QW_HAS_CXX23_LIBRARY)
 if(NOT QW_HAS_CXX23_LIBRARY)
   unset(QW_HAS_CXX23_LIBRARY CACHE)
-  qw_refuse_compiler("new enough, but its standard library lacks std::expected (libstdc++ 12 or newer has it)")
+  qw_refuse_compiler("new enough, but it needs libstdc++ 14 or newer, which clang's --gcc-install-dir selects")
 endif()

@@ -117,7 +117,7 @@ Result<Outcome> play_alert(const Read& read, WallTime since, std::string_view al
                            const Tunings& tunings, std::size_t most_bytes, const std::stop_token& stop) {
   const Focus focus(alert, groups);
   if (auto unrecorded = find_unrecorded(focus.groups()); unrecorded.contains(alert))
-    return Outcome{.span = {}, .fired = {{}}, .unrecorded = std::move(unrecorded), .read = {}};
+    return Outcome{.span = Span(), .fired = {{}}, .unrecorded = std::move(unrecorded), .read = {}};
   const auto play_with = [&](const Focus& chosen) {
     auto out = play_within(&chosen, Budget(most_bytes), read, since, {chosen.groups()}, settings, stop,
                            tunings, {}, {});
