@@ -72,11 +72,7 @@ State state_of_subject(const Problem& open, Survey& survey) {
 }
 
 bool has_lost_permission(const Problem& open, Survey& survey) {
-  const auto member = open.labels.get("member");
-  return std::ranges::any_of(survey.denials(), [&](const Warning* denial) {
-    const bool concerns_it = member.empty() || denial->member.empty() || denial->member == member;
-    return concerns_it && !open.denied.contains(denial->part);
-  });
+  return survey.coverage().has_lost_permission(open.labels, open.denied);
 }
 
 bool lacks_history(const Problem& open, const Survey& survey) {

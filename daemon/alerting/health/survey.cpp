@@ -169,15 +169,6 @@ const Survey::Down& Survey::down() {
   return down;
 }
 
-const std::vector<const Warning*>& Survey::denials() {
-  if (denials_) return *denials_;
-  auto& denials = denials_.emplace();
-  for (const auto& warning : round_->facts->warnings) {
-    if (warning.reason == GapReason::permission) denials.push_back(&warning);
-  }
-  return denials;
-}
-
 std::string Survey::reason(std::string_view intro, std::string_view metric, std::string_view member) {
   if (metric.empty()) return "";
   for (const auto* info : select(metric::kFaultInfo, "what", metric.substr(metric.find('_') + 1))) {
@@ -213,7 +204,7 @@ Problem& Survey::add(ProblemCode code, const Sample* sample, std::string text,
   problem.first_step = profile_->problem(code).first_step;
   problem.metric = sample->series->family->name;
   problem.impact = problem.code->impact;
-  for (const auto* denial : denials()) problem.denied.insert(denial->part);
+  problem.denied = coverage().denied_parts();
   if (problem.text.empty()) return problem;
 
   const auto& fault = sample->series->family->fault;

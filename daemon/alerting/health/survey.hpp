@@ -85,8 +85,6 @@ class Survey {
     std::vector<std::string> unreachable;
   };
   const Down& down();
-  /// The gaps for which the account lacks a permission.
-  const std::vector<const Warning*>& denials();
   /// " INTRO REASON." from the quorumwatch_fault_info of a metric, for one member or any. May be empty.
   std::string reason(std::string_view intro, std::string_view metric, std::string_view member = {});
   /// ": DETAIL" if the probe reported a text with the sample, such as the server's error message.
@@ -111,7 +109,6 @@ class Survey {
   std::optional<Coverage> coverage_;
   std::map<std::string_view, std::map<std::array<std::string_view, 6>, const Sample*>> by_subject_;
   std::optional<Down> down_;
-  std::optional<std::vector<const Warning*>> denials_;
   std::optional<std::map<std::string_view, std::vector<std::string_view>>> hints_;  ///< by member
   std::optional<std::map<std::pair<const MetricFamily*, std::string>, std::string_view>> details_;
 };

@@ -149,7 +149,7 @@ Result<void> AlertStates::update(std::vector<Candidate> candidates, Millis at, s
   };
   const auto add_new = [&](std::size_t i) {
     Entry entry;
-    take(entry, candidates[i], at);
+    take(entry, candidates[i], at, health);
     keep(std::move(entry), i, Outcome::active);
   };
   auto new_one = added.begin();
@@ -158,7 +158,7 @@ Result<void> AlertStates::update(std::vector<Candidate> candidates, Millis at, s
     while (new_one != added.end() && candidates[*new_one].labels < entry.alert->labels) add_new(*new_one++);
     const auto candidate = candidate_of[place];
     if (candidate != kNobody) {
-      take(entry, candidates[candidate], at);
+      take(entry, candidates[candidate], at, health);
       keep(std::move(entry), candidate, Outcome::active);
       continue;
     }
@@ -216,7 +216,7 @@ void AlertStates::discount_pause(Millis paused) {
 }
 
 /// The entry as of this evaluation, in which it has a result.
-void AlertStates::take(Entry& entry, Candidate& candidate, Millis at) {
+void AlertStates::take(Entry& entry, Candidate& candidate, Millis at, const DataHealth* health) {
   const bool is_new = !entry.alert || entry.alert->state == AlertState::inactive;
   auto alert = entry.alert ? *entry.alert : ActiveAlert();
   if (is_new) {
@@ -237,6 +237,11 @@ void AlertStates::take(Entry& entry, Candidate& candidate, Millis at) {
   }
   alert.system = std::move(candidate.system);
   alert.target = std::move(candidate.target);
+  if (health != nullptr && !alert.target.empty()) {
+    for (const auto& target : targets_of(*health, alert.system, alert.target)) {
+      if (target.target == alert.target) alert.denied = target.coverage.denied_parts();
+    }
+  }
   present(alert, at);
   entry.gap = {};
   entry.incomplete = candidate.incomplete;
@@ -346,12 +351,15 @@ bool AlertStates::lacks_data(const ActiveAlert& alert, const DataHealth& health,
   const bool is_of_member = !alert.labels.get("member").empty();
   return std::ranges::any_of(targets_of(health, alert.system, alert.target), [&](const TargetHealth& target) {
     if (alert.target.empty() ? !reads_series_of(target) : alert.target != target.target) return false;
-    return target.coverage.is_unknown(alert.labels, [&] {
+    const auto is_measured = [&] {
       if (!look) return target.coverage.responded;
       if (!there) there = look(alert);
       if (*there == SeriesThere::all || !target.coverage.responded) return *there == SeriesThere::all;
       return is_withheld(*selectors_, target) || (*there == SeriesThere::some && !is_of_member);
-    });
+    };
+    return target.coverage.is_unknown(alert.labels, is_measured) ||
+           (!alert.target.empty() && target.coverage.has_lost_permission(alert.labels, alert.denied) &&
+            !is_measured());
   });
 }
 

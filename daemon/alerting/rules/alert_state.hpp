@@ -44,6 +44,8 @@ struct ActiveAlert {
   /// For how long its target has responded without data about it, if that is bounded.
   Millis unconfirmed = 0;
   health::Page page = {};  ///< of a critical alert of a plain rule
+  /// The parts of its target that the account could not read when the condition was last observed.
+  std::set<std::string> denied = {};
 
   bool operator==(const ActiveAlert&) const = default;
 };
@@ -172,7 +174,7 @@ class AlertStates {
   bool reads_series_of(const TargetHealth& target) const;
   bool keeps_firing(ActiveAlert& alert, Millis at) const;
   enum class Outcome : std::uint8_t { active, ended, gone };
-  void take(Entry& entry, Candidate& candidate, Millis at);
+  void take(Entry& entry, Candidate& candidate, Millis at, const DataHealth* health);
   Outcome present(ActiveAlert& alert, Millis at);
   Outcome missing(ActiveAlert& alert, DataGap& gap, Millis at, const DataHealth* health, const Look& look,
                   const Lasted& lasted);

@@ -20,13 +20,13 @@ constexpr std::size_t kHeader = kMagic.size() + 8 + 1 + 16 + 1;
 /// The two clocks are read in turn and truncated to milliseconds, so a difference this small is not a step.
 constexpr Millis kClockReadingError = 10;
 
-/// The format has no fields for ActiveAlert::is_expired, ::unconfirmed and ::page, so annotations stand for
-/// them.
+/// The format has no fields for ActiveAlert::is_expired, ::unconfirmed, ::page and ::denied, so annotations
+/// stand for them.
 constexpr std::string_view kExpiredAnnotation = "__expired__", kUnconfirmedAnnotation = "__unconfirmed__",
-                           kPageAnnotation = "__page__";
+                           kPageAnnotation = "__page__", kDeniedPrefix = "__denied__";
 
 bool has_stored_fields(const ActiveAlert& alert) {
-  return alert.is_expired || alert.unconfirmed > 0 || alert.page.number > 0;
+  return alert.is_expired || alert.unconfirmed > 0 || alert.page.number > 0 || !alert.denied.empty();
 }
 
 Labels annotations_to_store(const ActiveAlert& alert) {
@@ -34,6 +34,7 @@ Labels annotations_to_store(const ActiveAlert& alert) {
   if (alert.is_expired) out.set(kExpiredAnnotation, "1");
   if (alert.unconfirmed > 0) out.set(kUnconfirmedAnnotation, std::to_string(alert.unconfirmed));
   if (alert.page.number > 0) out.set(kPageAnnotation, health::print_page(alert.page));
+  for (const auto& part : alert.denied) out.set(std::string(kDeniedPrefix) + part, "1");
   return out;
 }
 
@@ -43,6 +44,8 @@ void take_stored_fields(ActiveAlert& alert) {
   std::vector<Labels::Pair> pairs(alert.annotations.begin(), alert.annotations.end());
   std::erase_if(pairs, [&alert](const Labels::Pair& pair) {
     if (pair.first == kExpiredAnnotation && pair.second == "1") return alert.is_expired = true;
+    if (pair.first.starts_with(kDeniedPrefix) && pair.second == "1")
+      return alert.denied.insert(pair.first.substr(kDeniedPrefix.size())).second;
     if (pair.first == kPageAnnotation) {
       if (const auto page = health::parse_page(pair.second); page && page->number > 0) alert.page = *page;
       return alert.page.number > 0;

@@ -1,6 +1,7 @@
 #include "daemon/core/model/coverage.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "daemon/core/model/consumer_gaps.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -64,10 +65,10 @@ void add_consumers(const Round& round, Coverage& into) {
 
 Coverage Coverage::of(const Round& round) {
   Coverage out{.responded = round.success, .unreachable = round.facts.unreachable_members()};
-  // A permanent gap, such as a missing permission, must not keep the alerts of subjects that were removed.
   for (const auto& warning : round.facts->warnings) {
     if (warning.reason == GapReason::timeout || warning.reason == GapReason::unavailable)
       out.incomplete.insert(warning.member);
+    if (warning.reason == GapReason::permission) out.denied.emplace(warning.member, warning.part);
   }
   add_consumers(round, out);
   return out;
@@ -86,6 +87,18 @@ bool Coverage::is_unknown(const Labels& subject, const std::function<bool()>& is
   const bool may_be_hidden = member.empty() ? !unreachable.empty() || !incomplete.empty()
                                             : unreachable.contains(member) || incomplete.contains(member);
   return may_be_hidden && !is_measured();
+}
+
+std::set<std::string> Coverage::denied_parts() const {
+  return denied | std::views::values | std::ranges::to<std::set>();
+}
+
+bool Coverage::has_lost_permission(const Labels& subject, const std::set<std::string>& denied_before) const {
+  const auto member = subject.get("member");
+  return std::ranges::any_of(denied, [&](const auto& denial) {
+    const auto& [where, part] = denial;
+    return (member.empty() || where.empty() || where == member) && !denied_before.contains(part);
+  });
 }
 
 }  // namespace qw

@@ -2,6 +2,7 @@
 #include <functional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "daemon/core/model/labels.hpp"
@@ -18,6 +19,8 @@ struct Coverage {
   Members unreachable = {};
   /// The members with a request that timed out or failed. The empty name stands for the whole target.
   Members incomplete = {};
+  /// The member and the part of each request that the account may not make.
+  std::set<std::pair<std::string, std::string>> denied = {};
 
   // The consumers are sorted hashes of their group and topic.
   std::vector<std::size_t> unmeasured_consumers = {};  ///< listed without their numbers
@@ -30,6 +33,11 @@ struct Coverage {
   /// whole cluster. `is_measured` says whether the round has the caller's series for it. A subject that is
   /// neither measured nor unknown is gone.
   bool is_unknown(const Labels& subject, const std::function<bool()>& is_measured) const;
+
+  std::set<std::string> denied_parts() const;
+  /// Whether a missing permission may hide the subject. The parts in `denied_before` cannot, because the
+  /// subject was observed without them. Otherwise, a permanent gap would keep the alerts of removed subjects.
+  bool has_lost_permission(const Labels& subject, const std::set<std::string>& denied_before) const;
 
   bool operator==(const Coverage&) const = default;
 };

@@ -49,6 +49,13 @@ class Story {
     there_ = there;
     return *this;
   }
+  /// The target responds, but the account may not read these parts.
+  Story& denies(const std::vector<std::string>& parts, SeriesThere there) {
+    answers(true);
+    for (const auto& part : parts) health_->targets[0].coverage.denied.emplace("a:1", part);
+    there_ = there;
+    return *this;
+  }
   /// The duration that the rule compares.
   Story& lasts(Millis seconds) {
     lasted_ = seconds * kSecond;
@@ -93,6 +100,37 @@ TEST(AlertStates, ForIsPendingUntilItHasHeldThatLong) {
   EXPECT_EQ(story.holds(10).state(), AlertState::firing);
   EXPECT_EQ(story.alert()->active_at, 0);
   EXPECT_EQ(story.alert()->fired_at, 10 * kSecond);
+}
+
+TEST(AlertStates, ALostPermissionIsNoRecovery) {
+  Story story(rule("m > 0"));
+  story.answers(true).holds(0);
+  story.denies({"locks"}, SeriesThere::none).gone(10);
+  EXPECT_EQ(story.gone(3600).state(), AlertState::firing);
+  EXPECT_EQ(story.alert()->unknown_since, 10 * kSecond);
+  EXPECT_EQ(story.answers(true).gone(3610).state(), AlertState::inactive);
+}
+
+TEST(AlertStates, AMeasuredRecoveryCountsAlthoughAnotherPermissionWasLost) {
+  Story story(rule("m > 0"));
+  story.answers(true).holds(0);
+  EXPECT_EQ(story.denies({"locks"}, SeriesThere::all).gone(10).state(), AlertState::inactive);
+}
+
+TEST(AlertStates, APermissionThatWasAlwaysMissingKeepsNoAlertAfterARestart) {
+  Story before(rule("m > 0"));
+  before.denies({"locks"}, SeriesThere::all).holds(0);
+  SavedState state;
+  state.rules.push_back({.group = "g", .rule = "A", .labels = "", .alerts = {*before.alert()}});
+  const auto saved = decode_state(encode_state(state));
+  ASSERT_TRUE(saved);
+  EXPECT_EQ(*saved, state);
+
+  Story same(rule("m > 0")), fewer(rule("m > 0"));
+  same.states().restore(saved->rules[0].alerts);
+  fewer.states().restore(saved->rules[0].alerts);
+  EXPECT_EQ(same.denies({"locks"}, SeriesThere::none).gone(100).state(), AlertState::inactive);
+  EXPECT_EQ(fewer.denies({"locks", "queues"}, SeriesThere::none).gone(100).state(), AlertState::firing);
 }
 
 TEST(AlertStates, APauseOfTheDaemonDoesNotCountTowardsFor) {
