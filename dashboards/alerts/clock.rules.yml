@@ -125,7 +125,8 @@ groups:
         expr: >-
           quorumwatch_clock_state{state="cannot_prove"} == 1
           unless on (instance, system, target, member) quorumwatch_mesh_reflector_up == 0
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
+          unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
+          unless on (system, target, member) ALERTS{alertname="QuorumwatchClockUnproved", alertstate="firing"})
           unless on (instance, system, target, member) quorumwatch_member_up == 0
         for: 15m
         labels:

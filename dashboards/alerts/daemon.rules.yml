@@ -477,10 +477,12 @@ groups:
       # The second part is a node of the mesh that replies to ICMP or TCP, but whose daemon has gone.
       - alert: QuorumwatchPeersSilent
         expr: >-
-          quorumwatch_placement_silent_peers > 0 unless on (instance) quorumwatch:folded:reported{cause="host_unreachable"}
+          quorumwatch_placement_silent_peers > 0 unless on (instance) (quorumwatch:folded:reported{cause="host_unreachable"}
+          unless on (instance) ALERTS{alertname="QuorumwatchPeersSilent", alertstate="firing"})
           or max without (instance, node, pod) (quorumwatch_member_up == 1
           and on (instance, system, target, member) quorumwatch_mesh_reflector_up == 0
-          unless on (instance, system, target, member) quorumwatch:folded:reported{kind="reachability"})
+          unless on (instance, system, target, member) (quorumwatch:folded:reported{kind="reachability"}
+          unless on (system, target, member) ALERTS{alertname="QuorumwatchPeersSilent", alertstate="firing"}))
         for: 10m
         labels:
           severity: warning

@@ -19,7 +19,8 @@ groups:
       - alert: QuorumwatchViewsDiffer
         expr: >-
           max without (instance, node, pod, member) (quorumwatch_members_unseen
-          unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) > 0
+          unless on (instance, system, target) (quorumwatch:folded:warning{kind="redundancy", member=""}
+          unless on (system, target) ALERTS{alertname="QuorumwatchViewsDiffer", alertstate="firing"})) > 0
           unless on (system, target) ((quorumwatch_rabbitmq_metadata_split == 1
           or quorumwatch_split_brain{kind="unfenced"} == 1 or quorumwatch_pacemaker_quorate == 0)
           unless on (system, target) ALERTS{alertname="QuorumwatchViewsDiffer", alertstate="firing"})

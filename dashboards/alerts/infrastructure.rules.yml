@@ -173,7 +173,8 @@ groups:
       - alert: QuorumwatchBackendOnBackup
         expr: >-
           max without (instance, node, pod) (quorumwatch_backend_on_backup
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy", cause="host_unreachable"}) == 1
+          unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="redundancy", cause="host_unreachable"}
+          unless on (system, target, member) ALERTS{alertname="QuorumwatchBackendOnBackup", alertstate="firing"})) == 1
           unless on (system, target, member, backend) (quorumwatch_backend_all_requests_failing == 1
           unless on (system, target, member, backend) ALERTS{alertname="QuorumwatchBackendOnBackup", alertstate="firing"})
         for: 1m
@@ -197,12 +198,13 @@ groups:
       # Fewer than half of the servers, or fewer than all with all_up. A deployment takes less than 5 minutes.
       - alert: QuorumwatchBackendDegraded
         expr: >-
-          max without (instance, node, pod) (quorumwatch_backend_usable_servers
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="redundancy", cause="host_unreachable"})
+          max without (instance, node, pod) (quorumwatch_backend_usable_servers)
           < max without (instance, node, pod, expect) (
           quorumwatch_backend_expected_servers{expect="all_up"} or quorumwatch_backend_expected_servers / 2)
           unless on (system, target, member, backend) ((quorumwatch_backend_usable_servers == 0
-          or quorumwatch_backend_on_backup == 1 or quorumwatch_backend_all_requests_failing == 1)
+          or quorumwatch_backend_on_backup == 1 or quorumwatch_backend_all_requests_failing == 1
+          or quorumwatch_backend_usable_servers and on (instance, target, member)
+          quorumwatch:folded:warning{kind="redundancy", cause="host_unreachable"})
           unless on (system, target, member, backend) ALERTS{alertname="QuorumwatchBackendDegraded", alertstate="firing"})
         for: 5m
         labels:
@@ -440,7 +442,9 @@ groups:
       - record: quorumwatch:scraped:certificate_refused
         expr: >-
           (quorumwatch_certificate_refused_seconds{reason="expired"} > 0 or quorumwatch_certificate_refused_seconds > 900)
-          unless on (instance, system, target, member) quorumwatch:folded:critical{kind="clock"} or quorumwatch:scraped:certificate_refused
+          unless on (instance, system, target, member) (quorumwatch:folded:critical{kind="clock"}
+          unless on (system, target, member) ALERTS{alertname="QuorumwatchCertificateRefused", alertstate="firing"})
+          or quorumwatch:scraped:certificate_refused
           and on (job, instance) (quorumwatch:daemon:start unless quorumwatch:daemon:start == process_start_time_seconds)
       - alert: QuorumwatchCertificateRefused
         expr: max without (instance, node, pod) (quorumwatch:scraped:certificate_refused)

@@ -170,7 +170,8 @@ groups:
       - alert: QuorumwatchStaleLeader
         expr: >-
           quorumwatch_split_brain{kind="fenced"} == 1
-          unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}
+          unless on (instance, system, target) (quorumwatch:folded:warning{kind="redundancy", member=""}
+          unless on (system, target) ALERTS{alertname="QuorumwatchStaleLeader", alertstate="firing"})
         for: 30s
         labels:
           severity: warning
@@ -317,8 +318,9 @@ groups:
           (quorumwatch:elections:repeated
           or max without (reason) (min_over_time(quorumwatch_lock_risk{reason="lapses"}[1m])) == 1
           unless on (instance, scope) max_over_time(quorumwatch_leader_without_lock[5m]) == 1)
-          unless on (instance, system, target) (quorumwatch:folded:warning{kind="redundancy", member=""}
+          unless on (instance, system, target) ((quorumwatch:folded:warning{kind="redundancy", member=""}
           or max_over_time(quorumwatch:folded:reported{kind="redundancy", member=""}[15m]))
+          unless on (system, target) ALERTS{alertname="QuorumwatchUnplannedElections", alertstate="firing"})
         labels:
           severity: warning
           fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}unplanned elections{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
@@ -393,7 +395,8 @@ groups:
           quorumwatch_leader_views > 1
           unless on (instance, system, target, scope) (quorumwatch_split_brain{kind="unfenced"} == 1
           unless on (system, target, scope) ALERTS{alertname="QuorumwatchLeaderViewsDisagree", alertstate="firing"})
-          unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}
+          unless on (instance, system, target) (quorumwatch:folded:warning{kind="redundancy", member=""}
+          unless on (system, target) ALERTS{alertname="QuorumwatchLeaderViewsDisagree", alertstate="firing"})
         for: 2m
         labels:
           severity: warning
@@ -485,7 +488,8 @@ groups:
         expr: >-
           quorumwatch_redis_shard_replicas == 0
           and ignoring (scope) (quorumwatch_redis_shard_replicas > 0 or quorumwatch_redis_failed_nodes > 0)
-          unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}
+          unless on (instance, system, target) (quorumwatch:folded:warning{kind="redundancy", member=""}
+          unless on (system, target) ALERTS{alertname="QuorumwatchShardWithoutReplica", alertstate="firing"})
         for: 10m
         labels:
           severity: warning

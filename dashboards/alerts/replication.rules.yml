@@ -138,7 +138,8 @@ groups:
       - alert: QuorumwatchSemiSyncFallback
         expr: >-
           min without (instance, node, pod) (quorumwatch_mysql_semi_sync_active
-          unless on (instance, system, target) quorumwatch:folded:warning{kind="redundancy", member=""}) == 0
+          unless on (instance, system, target) (quorumwatch:folded:warning{kind="redundancy", member=""}
+          unless on (system, target) ALERTS{alertname="QuorumwatchSemiSyncFallback", alertstate="firing"})) == 0
           unless on (system, target, member) quorumwatch_leader_claim == 0
         for: 5m
         labels:

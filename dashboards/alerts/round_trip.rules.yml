@@ -71,8 +71,9 @@ groups:
       - alert: QuorumwatchElectionMarginLow
         expr: >-
           quorumwatch_election_timeout_margin_ratio{method=~"peer_probe|heartbeat|route_ping|mesh"} < 1
-          unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
+          unless on (instance, system, target, member) ((quorumwatch:folded:warning{kind="latency"}
           or max_over_time(quorumwatch:folded:reported{kind="latency"}[5m]))
+          unless on (system, target, member) ALERTS{alertname="QuorumwatchElectionMarginLow", alertstate="firing"})
         for: 2m
         labels:
           severity: warning
@@ -95,8 +96,9 @@ groups:
       - alert: QuorumwatchHeartbeatMarginLow
         expr: >-
           quorumwatch_heartbeat_margin_ratio{method=~"peer_probe|heartbeat|route_ping|mesh"} < 1
-          unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
+          unless on (instance, system, target, member) ((quorumwatch:folded:warning{kind="latency"}
           or max_over_time(quorumwatch:folded:reported{kind="latency"}[5m]))
+          unless on (system, target, member) ALERTS{alertname="QuorumwatchHeartbeatMarginLow", alertstate="firing"})
         for: 2m
         labels:
           severity: warning
@@ -123,6 +125,11 @@ groups:
           and min_over_time(quorumwatch_member_rtt_seconds[1m]) > 2 * quorumwatch_member_rtt_baseline_seconds + 0.01
           unless (quorumwatch_member_rtt_seconds{source="mesh"} and ignoring (source) quorumwatch_member_rtt_seconds{source!~"mesh|coordinates"})
         labels: {part: members}
+      - record: quorumwatch:folded:member_rtt
+        expr: >-
+          quorumwatch:member_rtt:risen and on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
+          or quorumwatch:member_rtt:risen
+          and on (instance, system, target, peer) label_replace(quorumwatch:folded:warning{kind="latency"}, "peer", "$1", "member", "(.*)")
       # Any busy host replies a millisecond later than an idle one. 10 ms are a tenth of etcd's heartbeat interval.
       # All pairs of a cluster share one alert, with part="members". A cause at either end folds a pair.
       # Consul's coordinates raise no alert, because one slow server distorts the estimates between the healthy ones.
@@ -132,10 +139,10 @@ groups:
           quorumwatch_rtt_slow{part!="self"} == 1
           unless (quorumwatch_rtt_slow{part="peer"} and ignoring (part) avg_over_time(quorumwatch_rtt_peer_held_seconds[2m]) < 0.01)
           unless on (instance, system, target, member) quorumwatch_member_up == 0
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
+          unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="latency"}
+          unless on (system, target, member) ALERTS{alertname="QuorumwatchRoundTripSlow", alertstate="firing"})
           or max without (member, peer, source) (quorumwatch:member_rtt:risen{source!="coordinates"}
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
-          unless on (instance, system, target, peer) label_replace(quorumwatch:folded:warning{kind="latency"}, "peer", "$1", "member", "(.*)"))
+          unless (quorumwatch:folded:member_rtt unless on (system, target) ALERTS{alertname="QuorumwatchRoundTripSlow", alertstate="firing"}))
         for: 5m
         labels:
           severity: warning
@@ -178,7 +185,8 @@ groups:
       - alert: QuorumwatchMethodDegraded
         expr: >-
           quorumwatch_rtt_method_degraded == 1
-          unless on (instance, system, target, member) quorumwatch:folded:warning{kind="reachability"}
+          unless on (instance, system, target, member) (quorumwatch:folded:warning{kind="reachability"}
+          unless on (system, target, member) ALERTS{alertname="QuorumwatchMethodDegraded", alertstate="firing"})
           unless on (instance, system, target, member) quorumwatch_mesh_reflector_up == 0
         for: 15m
         labels:
@@ -200,7 +208,8 @@ groups:
           rate(quorumwatch_tcp_retransmits_total[5m]) / rate(quorumwatch_tcp_segments_sent_total[5m]) > 0.01
           and rate(quorumwatch_tcp_retransmits_total[5m]) > 0.3
           and rate(quorumwatch_tcp_retransmits_total[2m]) > 0
-          unless on (instance) quorumwatch:folded:reported{cause=~"bad_path|link_fault|host_unreachable|monitor_isolated"}
+          unless on (instance) (quorumwatch:folded:reported{cause=~"bad_path|link_fault|host_unreachable|monitor_isolated"}
+          unless on (instance) ALERTS{alertname="QuorumwatchTcpRetransmits", alertstate="firing"})
         for: 5m
         labels:
           severity: warning

@@ -108,7 +108,8 @@ groups:
         expr: >-
           max without (instance, node, pod, member, operation) (
           quantile_over_time(0.67, quorumwatch_service_duration_seconds[2m]) > 0.4
-          unless on (instance, system, target) (quorumwatch:folded:warning or quorumwatch_service_outage_seconds
+          unless on (instance, system, target) ((quorumwatch:folded:warning or quorumwatch_service_outage_seconds)
+          unless on (system, target) ALERTS{alertname="QuorumwatchServiceSlow", alertstate="firing"}
           or min without (member, method) (quorumwatch_rtt_seconds) > 0.1))
         for: 4m
         labels:
