@@ -103,7 +103,6 @@ BLOCKS = [
     (r"tests/replay/alerts/notifications\.md", r"Summary: ", Figure("a notification, which tests/replay/every_alert_test.py keeps current")),
     (r"docs/concepts\.md", r" +Your clusters", Figure("how the programs are connected")),
     (r"docs/signals\.md", r"- alert:|[\w (),]*quorumwatch_", Figure("a sample, a query or a rule; tests/e2e/signals_page_test.py and demo_test.py check them")),
-    (r"docs/getting-started\.md", r"\[Service\]", Figure("a systemd drop-in; tests/packaging/booted starts the service with one like it")),
     (r"daemon/history/recording/README\.md", r"quorumwatch-recording 1", Figure("lines of a recording, which tests/unit/history/recording writes and reads")),
     (r"tests/replay/traces/README\.md", r"# expect last", Figure("lines of a trace, which tests/unit/history/replay/trace_test.cpp reads from every file")),
     (r"docs/kubernetes\.md", r"image:", Written()),
