@@ -5,7 +5,6 @@
 
 #include "daemon/alerting/rules/state_file.hpp"
 #include "daemon/core/base/node_name.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "probes/network/nodes/mesh.hpp"
 
@@ -100,7 +99,7 @@ void NodeAlerts::add_to(status::AlertViews& own) const {
   }
   own.firing += added.size();
   for (auto& [key, alert] : added) own.shown.push_back(std::move(alert));
-  sort_stably(own.shown, [](const status::AlertView& alert) {
+  std::ranges::stable_sort(own.shown, {}, [](const status::AlertView& alert) {
     return std::pair(!alert.firing, -static_cast<int>(alert.severity));
   });
 }

@@ -5,7 +5,6 @@
 #include <unordered_set>
 #include <utility>
 
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/warnings.hpp"
 
@@ -223,7 +222,8 @@ void Scopes::report(SteadyTime now, const ScopeSamples& of_views, Samples& out) 
   if (seen == 0) return;
 
   if (all.size() > kMaxExported) {
-    sort_stably(all, [](const ScopeSamples& scope) { return -std::to_underlying(scope.urgency()); });
+    std::ranges::stable_sort(all, {},
+                             [](const ScopeSamples& scope) { return -std::to_underlying(scope.urgency()); });
     failing_left_out_ = static_cast<std::size_t>(
         std::ranges::count(std::span(all).subspan(kMaxExported), Urgency::failing, &ScopeSamples::urgency));
     all.resize(kMaxExported);

@@ -1,11 +1,12 @@
 #include "tests/simulator/run.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include <boost/json.hpp>
 
 #include "daemon/alerting/loading/rule_files.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/web/api/api_health.hpp"
 #include "tests/simulator/monitor.hpp"
@@ -141,7 +142,8 @@ Run simulate(Scenario scenario) {
     }
   }
   run.notices = receiver.notices();
-  sort_stably(run.notices, [](const Notice& notice) { return std::tie(notice.arrived, notice.labels); });
+  std::ranges::stable_sort(run.notices, {},
+                           [](const Notice& notice) { return std::tie(notice.arrived, notice.labels); });
   for (const auto& notice : run.notices) {
     if (notice.is_page && notice.notified != kNever) run.reached.emplace(notice.alert());
   }

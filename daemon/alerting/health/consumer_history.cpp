@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/core/base/stable_sort.hpp"
-
 namespace qw::health {
 namespace {
 
@@ -143,7 +141,7 @@ ConsumerHistories merge_histories(const ConsumerHistories& own, std::vector<Cons
     history.has_recurred = history.has_recurred || known->has_recurred;
   }
   if (own) saved.insert(saved.end(), own->begin(), own->end());
-  sort_stably(saved, [](const ConsumerHistory& history) { return history.key; });
+  std::ranges::stable_sort(saved, {}, [](const ConsumerHistory& history) { return history.key; });
   saved.erase(std::ranges::unique(saved, {}, &ConsumerHistory::key).begin(), saved.end());
   saved.resize(std::min(saved.size(), kMaxConsumerHistories));
   return share_histories(std::move(saved));

@@ -1,5 +1,7 @@
 #include "daemon/alerting/health/problem_alerts.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "daemon/alerting/health/alerts.hpp"
@@ -7,7 +9,6 @@
 #include "daemon/alerting/health/excuses.hpp"
 #include "daemon/alerting/health/subject.hpp"
 #include "daemon/core/base/prose.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::health {
@@ -103,7 +104,7 @@ std::vector<ProblemAlert> make_alerts(const Episodes& episodes, const Circumstan
       }
     }
   }
-  sort_stably(out, [](const ProblemAlert& alert) { return -alert.size; });
+  std::ranges::stable_sort(out, {}, [](const ProblemAlert& alert) { return -alert.size; });
   return out;
 }
 

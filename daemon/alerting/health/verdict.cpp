@@ -13,7 +13,6 @@
 #include "daemon/alerting/health/member_states.hpp"
 #include "daemon/alerting/health/waits.hpp"
 #include "daemon/core/base/log.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/alert.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -437,7 +436,7 @@ Problems Verdict::problems() const {
   Problems out;
   for (const auto& [id, subject] : impl_->subjects)
     std::ranges::move(problems_of(id), std::back_inserter(out));
-  sort_stably(out, [](const Problem& problem) {
+  std::ranges::stable_sort(out, {}, [](const Problem& problem) {
     return std::tuple(-std::to_underlying(problem.severity), -std::to_underlying(problem.impact),
                       !problem.is_headline);
   });

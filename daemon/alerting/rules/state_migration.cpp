@@ -6,7 +6,6 @@
 
 #include "daemon/alerting/rules/saved_consumers.hpp"
 #include "daemon/alerting/rules/saved_problems.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::rules {
@@ -97,7 +96,7 @@ void merge_link_faults(SavedState& state) {
     } else if (saved.labels == first->labels) {
       std::ranges::move(std::exchange(saved.alerts, {}), std::back_inserter(first->alerts));
       // Of two alerts with the same labels, the last is restored.
-      sort_stably(first->alerts, [](const ActiveAlert& alert) { return alert.state; });
+      std::ranges::stable_sort(first->alerts, {}, [](const ActiveAlert& alert) { return alert.state; });
     }
   }
 }

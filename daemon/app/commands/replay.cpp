@@ -17,7 +17,6 @@
 #include "daemon/app/notify_plan.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/rfc3339.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/chronicle.hpp"
 #include "daemon/history/journal/incidents.hpp"
@@ -93,7 +92,7 @@ void print_cause_events(const std::vector<journal::Event>& events, std::ostream&
 
 /// What the status page and the report would have shown.
 void print_problems(std::vector<journal::Event> events, std::ostream& out) {
-  sort_stably(events, &journal::Event::at);
+  std::ranges::stable_sort(events, {}, &journal::Event::at);
   std::vector<const journal::Event*> all;
   all.reserve(events.size());
   for (const auto& event : events) all.push_back(&event);

@@ -15,7 +15,6 @@
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/rfc3339.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/blind_spots.hpp"
 #include "daemon/core/model/consumers.hpp"
@@ -300,8 +299,9 @@ class Printer {
   /// The way to each node, those in trouble first.
   std::string wire_table() {
     auto wires = wires_of(round_.samples);
-    sort_stably(wires,
-                [](const WireRow& wire) { return std::pair(!in_trouble(wire), numeric_order(wire.member)); });
+    std::ranges::stable_sort(wires, {}, [](const WireRow& wire) {
+      return std::pair(!in_trouble(wire), numeric_order(wire.member));
+    });
     if (wires.empty()) return "";
     TextTable table({"PEER", "METHOD", "RTT", "JITTER", "LOST", "PROBLEM"});
     for (const auto& wire : wires) {

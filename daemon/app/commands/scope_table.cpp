@@ -1,9 +1,10 @@
 #include "daemon/app/commands/scope_table.hpp"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 
 #include "daemon/app/commands/text_table.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/leaders.hpp"
 #include "daemon/core/model/metric_names.hpp"
@@ -26,7 +27,7 @@ std::string print_scopes(std::span<const Sample> samples, bool color) {
   if (rows.empty()) return "";
   // One round cannot show how long the leader has been missing.
   for (auto& row : rows) row.absent_seconds.reset();
-  sort_stably(rows, [](const LeadershipRow& row) { return describe(row).empty(); });
+  std::ranges::stable_sort(rows, {}, [](const LeadershipRow& row) { return describe(row).empty(); });
   TextTable table({"SCOPE", "LEADER", "EPOCH", "STATE"});
   for (const auto& row : rows)
     table.add(

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/metric_names.hpp"
 
 namespace qw::journal {
@@ -64,7 +63,7 @@ std::map<ConditionKey, Held> apply_verdict(const Round& round, const health::Pro
   // A page and a warning can share a condition.
   std::vector<const health::Problem*> worst_first;
   for (const auto& problem : problems) worst_first.push_back(&problem);
-  sort_stably(worst_first, [](const health::Problem* problem) {
+  std::ranges::stable_sort(worst_first, {}, [](const health::Problem* problem) {
     return severity_in_views(*problem) != Severity::critical;
   });
   std::map<ConditionKey, const Findings::Finding*> worded;
@@ -111,7 +110,8 @@ std::map<ConditionKey, Held> apply_verdict(const Round& round, const health::Pro
                 [&held](const auto& finding) { return held.contains({finding.what, finding.subject}); });
   wrong.insert(wrong.begin(), observed.begin(), observed.end());
   // The limits on conditions and events must not drop a page in favour of warnings.
-  sort_stably(wrong, [](const Findings::Finding& finding) { return finding.severity != Severity::critical; });
+  std::ranges::stable_sort(
+      wrong, {}, [](const Findings::Finding& finding) { return finding.severity != Severity::critical; });
   return held;
 }
 

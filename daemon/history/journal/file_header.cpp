@@ -1,9 +1,9 @@
 #include "daemon/history/journal/file_header.hpp"
 
+#include <algorithm>
 #include <utility>
 #include <vector>
 
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/history/journal/event_json.hpp"
 
 namespace qw::journal {
@@ -22,7 +22,7 @@ std::string encode_header_line(const Event& event) {
 std::string encode_header(const OpenEvents& open, bool is_complete, WallTime at, std::size_t max_bytes) {
   auto entries = open.entries();
   // At equal severity, the problems that have alerted come before those that have not.
-  sort_stably(entries, [](const OpenEvents::Entry* entry) {
+  std::ranges::stable_sort(entries, {}, [](const OpenEvents::Entry* entry) {
     return std::pair(-static_cast<int>(entry->worst().severity), entry->began.what != "firing");
   });
   std::vector<std::pair<WallTime, std::string>> lines;
@@ -35,7 +35,7 @@ std::string encode_header(const OpenEvents& open, bool is_complete, WallTime at,
     lines.emplace_back(entry->began.at, std::move(began));
     lines.emplace_back(std::max(entry->worst().at, entry->began.at), std::move(update));
   }
-  sort_stably(lines, [](const auto& line) { return line.first; });
+  std::ranges::stable_sort(lines, {}, [](const auto& line) { return line.first; });
 
   Event start;
   start.at = at;

@@ -9,7 +9,6 @@
 #include "daemon/alerting/causes/incidents.hpp"
 #include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/rules/links.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/journal/cause_watch.hpp"
 #include "daemon/history/journal/incidents.hpp"
@@ -241,7 +240,7 @@ struct IncidentIndex::Entry {
     record.ended = is_open() ? std::nullopt : std::optional(changed);
     if (record.ended) record.ongoing.shrink_to_fit();
     record.headline_period = period_of(record.headline_event());
-    sort_stably(record.causes, [](const AttachedCause& cause) {
+    std::ranges::stable_sort(record.causes, {}, [](const AttachedCause& cause) {
       // A member often stays isolated for a while after the real cause was repaired.
       return std::pair(cause.diagnosis.what == "member_isolated",
                        cause.ended ? cause.since - *cause.ended : Nanoseconds::min());

@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "daemon/core/base/rfc3339.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/updates.hpp"
 
@@ -66,7 +65,7 @@ std::vector<Incident> find_incidents(const std::vector<Event>& events, WallTime 
   }
   std::erase_if(
       out, [&](const Incident& one) { return one.began->at > to || (one.ended && one.ended->at < from); });
-  sort_stably(out, [](const Incident& one) { return one.began->at; });
+  std::ranges::stable_sort(out, {}, [](const Incident& one) { return one.began->at; });
   return out;
 }
 
@@ -83,7 +82,7 @@ std::vector<Incident> find_problems(const std::vector<Incident>& incidents,
         !lasting.contains(about(*event)))
       all.push_back({.began = event, .ended = event, .worst = event});
   }
-  sort_stably(all, [](const Incident& one) { return one.began->at; });
+  std::ranges::stable_sort(all, {}, [](const Incident& one) { return one.began->at; });
   struct Run {
     std::size_t row = 0;
     const Incident* heaviest = nullptr;
@@ -174,7 +173,7 @@ class Precursors {
     }
     std::vector<Precursor> out;
     for (const auto& [key, one] : latest) out.push_back(one);
-    sort_stably(out, &Precursor::before);
+    std::ranges::stable_sort(out, {}, &Precursor::before);
     if (out.size() > kMostBefore) out.resize(kMostBefore);
     return out;
   }

@@ -9,7 +9,6 @@
 
 #include "daemon/core/async/condition_variable.hpp"
 #include "daemon/core/base/log.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/history/journal/event_json.hpp"
 #include "daemon/history/journal/file_header.hpp"
 #include "daemon/history/journal/open_events.hpp"
@@ -165,7 +164,7 @@ EventsPtr Journal::recent() const {
   if (std::exchange(self.changed, false)) {
     auto events = std::make_shared<std::vector<Event>>(self.newest.begin(), self.newest.end());
     // What flickers is told some seconds after it began.
-    if (!std::ranges::is_sorted(*events, {}, &Event::at)) sort_stably(*events, &Event::at);
+    if (!std::ranges::is_sorted(*events, {}, &Event::at)) std::ranges::stable_sort(*events, {}, &Event::at);
     self.published = std::move(events);
   }
   return self.published;

@@ -9,7 +9,6 @@
 #include <map>
 #include <utility>
 
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/history/journal/event_json.hpp"
 #include "daemon/history/journal/file_header.hpp"
 #include "daemon/history/journal/journal_files.hpp"
@@ -165,7 +164,7 @@ bool matches(const Event& event, const Search& search) {
 Found newest_of(std::vector<Event> events, const Search& search) {
   Found out;
   std::erase_if(events, [&](const Event& event) { return !matches(event, search); });
-  sort_stably(events, &Event::at);
+  std::ranges::stable_sort(events, {}, &Event::at);
   if (events.size() > search.limit) {
     const auto from = whole_millisecond(events[events.size() - search.limit].at);
     const auto first = std::ranges::lower_bound(events, from, {}, &Event::at);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/history/changes/findings.hpp"
 #include "daemon/history/journal/updates.hpp"
 
@@ -36,7 +35,7 @@ std::vector<Event> OpenEvents::list() const {
     event.text = entry.worst().text;
     event.evidence = entry.worst().evidence;
   }
-  sort_stably(out, &Event::at);
+  std::ranges::stable_sort(out, {}, &Event::at);
   return out;
 }
 

@@ -14,7 +14,6 @@
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/rfc3339.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/journal/cause_watch.hpp"
 #include "daemon/history/journal/event_json.hpp"
@@ -170,7 +169,7 @@ class Report {
   Report(std::vector<Event> events, const ReportOptions& options)
       : events_(std::move(events)), options_(options), gaps_(find_gaps(events_, options)) {
     // Rounds of several targets end in another order than they begin. From here on all points into them.
-    if (!std::ranges::is_sorted(events_, {}, &Event::at)) sort_stably(events_, &Event::at);
+    if (!std::ranges::is_sorted(events_, {}, &Event::at)) std::ranges::stable_sort(events_, {}, &Event::at);
     for (const auto& event : events_) {
       if (event.kind == Kind::delivery && event.what == "acknowledged") acknowledged_.push_back(&event);
       if (is_update(event) || is_routine(event)) continue;
@@ -252,7 +251,7 @@ class Report {
     }
     if (at_risk.empty())
       return is_incomplete ? "none observed, but some members could not be probed" : "none observed";
-    sort_stably(at_risk, [](const Incident* problem) {
+    std::ranges::stable_sort(at_risk, {}, [](const Incident* problem) {
       return std::pair(-static_cast<int>(problem->worst->severity), problem->worst->what != "unfenced");
     });
     std::string out;
@@ -317,10 +316,10 @@ class Report {
   /// The same of what lasted, in order of time; what is still so is not left out for what is over.
   std::vector<Incident> newest_incidents(std::vector<Incident> all, std::string_view what) {
     if (all.size() <= kMostLines) return all;
-    sort_stably(all, [](const Incident& one) { return one.ended == nullptr; });
+    std::ranges::stable_sort(all, {}, [](const Incident& one) { return one.ended == nullptr; });
     const auto told = newest(all, what);
     std::vector<Incident> out(told.begin(), told.end());
-    sort_stably(out, [](const Incident& one) { return one.began->at; });
+    std::ranges::stable_sort(out, {}, [](const Incident& one) { return one.began->at; });
     return out;
   }
 
@@ -347,7 +346,7 @@ class Report {
       line("No problems were observed.\n");
     } else {
       auto rows = newest_incidents(std::move(wrong), "problems");
-      sort_stably(rows, [](const Incident& one) {
+      std::ranges::stable_sort(rows, {}, [](const Incident& one) {
         return std::tuple(one.began->kind != Kind::cause, -static_cast<int>(one.worst->severity),
                           one.ended != nullptr);
       });
@@ -380,7 +379,7 @@ class Report {
         split.emplace(one.began->target, one.began->at);
     }
     if (firing.empty()) return;
-    sort_stably(firing, [&split](const Incident* one) {
+    std::ranges::stable_sort(firing, {}, [&split](const Incident* one) {
       const auto since = split.find(one->began->target);
       return std::pair(-static_cast<int>(one->worst->severity),
                        since == split.end() || one->began->at < since->second);

@@ -11,7 +11,6 @@
 #include "daemon/alerting/health/verdict.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/rfc3339.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/changes/finders.hpp"
 #include "daemon/history/journal/event_json.hpp"
@@ -314,7 +313,7 @@ std::vector<Event> Watch::on_round(const Round& round, const health::Problems& p
   }
   if (!tell.events.empty() || state.shown() != shown) ++changes_;
   tell.events.insert(tell.events.begin(), tell.updates.begin(), tell.updates.end());
-  sort_stably(tell.events, &Event::kind);
+  std::ranges::stable_sort(tell.events, {}, &Event::kind);
   return std::move(tell.events);
 }
 
@@ -413,8 +412,8 @@ std::vector<Condition> Watch::conditions() const {
       if (one.recovered) out.back().text += " (recovering)";
     }
   }
-  sort_stably(out,
-              [](const Condition& one) { return std::tuple(-static_cast<int>(one.severity), one.since); });
+  std::ranges::stable_sort(
+      out, {}, [](const Condition& one) { return std::tuple(-static_cast<int>(one.severity), one.since); });
   return out;
 }
 

@@ -10,7 +10,6 @@
 
 #include "daemon/alerting/health/alerts.hpp"
 #include "daemon/core/base/rfc3339.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/blind_spots.hpp"
 #include "daemon/core/model/facts.hpp"
@@ -210,7 +209,7 @@ std::vector<TargetVerdict> target_verdicts(const status::View& view, const std::
     target.id = id;
     out.push_back(std::move(target));
   }
-  sort_stably(out, [](const TargetVerdict& target) {
+  std::ranges::stable_sort(out, {}, [](const TargetVerdict& target) {
     return std::pair(-static_cast<int>(target.severity), target.id.name);
   });
   return out;

@@ -8,7 +8,6 @@
 #include <unordered_map>
 #include <utility>
 
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/web/metrics/essential.hpp"
 #include "daemon/web/metrics/number.hpp"
 
@@ -79,7 +78,7 @@ class Survey {
     for (const auto& round : snapshot.derived) add(*round);
     add(own);
     // Of two families of one name the first brings the head.
-    sort_stably(blocks, &Block::name);
+    std::ranges::stable_sort(blocks, {}, &Block::name);
   }
   std::vector<Block> blocks;
 

@@ -8,7 +8,6 @@
 
 #include "daemon/core/base/byte_size.hpp"
 #include "daemon/core/base/prose.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/tuning.hpp"
@@ -127,7 +126,8 @@ Cluster cluster_of(const Round& round, const Machines& machines) {
     out.members.push_back(std::move(member));
   }
 
-  sort_stably(out.members, [](const ClusterMember& member) { return numeric_order(member.name); });
+  std::ranges::stable_sort(out.members, {},
+                           [](const ClusterMember& member) { return numeric_order(member.name); });
   for (auto& row : leaderships_of(round.samples)) {
     if (row.scope.empty()) {
       out.whole = std::move(row);

@@ -4,7 +4,6 @@
 
 #include "daemon/alerting/health/alerts.hpp"
 #include "daemon/core/base/prose.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/probe_failure.hpp"
@@ -167,7 +166,7 @@ std::vector<HostState> host_states(const View& view) {
     conclude(host, isolated);
     out.push_back(std::move(host));
   }
-  sort_stably(out, [](const HostState& host) { return numeric_order(host.name); });
+  std::ranges::stable_sort(out, {}, [](const HostState& host) { return numeric_order(host.name); });
   return out;
 }
 

@@ -7,7 +7,6 @@
 #include <ranges>
 #include <tuple>
 
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
@@ -72,14 +71,14 @@ std::vector<IncidentCard> find_cards(const View& view, const Problems& found) {
       for (const auto& symptom : fault->symptoms) card.problems.push_back(&symptom);
     }
     const auto first = target_of_step(card.incident, view);
-    sort_stably(card.problems, [&first](const Problem* problem) {
+    std::ranges::stable_sort(card.problems, {}, [&first](const Problem* problem) {
       const bool has_damage =
           std::ranges::any_of(problem->conditions, [](const auto* one) { return is_damage(*one); });
       return std::tuple(-static_cast<int>(problem->severity), !has_damage, problem->target != first);
     });
   }
   // A phone's first screen has room for one card, and a split brain loses more data with every write.
-  sort_stably(cards, [](const IncidentCard& card) {
+  std::ranges::stable_sort(cards, {}, [](const IncidentCard& card) {
     return std::pair(-static_cast<int>(card.severity), !has_split_brain(card));
   });
   return cards;

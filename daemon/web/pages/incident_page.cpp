@@ -11,7 +11,6 @@
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/rfc3339.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/history/journal/incidents.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/history/week/history.hpp"
@@ -265,7 +264,7 @@ void write_incident_timeline(Html& html, const IncidentDetails& details, WallTim
   {
     const auto list = html.in("ol", {{"class", "events"}});
     auto events = details.events;
-    sort_stably(events, &journal::Event::at);
+    std::ranges::stable_sort(events, {}, &journal::Event::at);
     for (const auto& event : events) {
       if (journal::is_update(event)) continue;
       ++total;
@@ -298,7 +297,7 @@ IncidentProblems problems_of_incident(const IncidentDetails& details) {
     return event.kind == journal::Kind::replication &&
            !seen.emplace(event.target, event.subject, event.text, problem.ended == nullptr).second;
   });
-  sort_stably(out, [](const journal::Incident& problem) {
+  std::ranges::stable_sort(out, {}, [](const journal::Incident& problem) {
     return std::tuple(problem.ended != nullptr, -static_cast<int>(problem.worst->severity),
                       !is_split(problem.began->kind, problem.began->what));
   });
@@ -357,8 +356,8 @@ void write_incident_list(Html& html, const std::vector<IncidentRecord>& latest, 
   for (const auto& record : *view.incidents) {
     if (latest.size() >= kListedIncidents.rows && !listed.contains(record.id)) open.push_back(&record);
   }
-  sort_stably(open,
-              [](const IncidentRecord* record) { return -static_cast<int>(record->current_severity()); });
+  std::ranges::stable_sort(
+      open, {}, [](const IncidentRecord* record) { return -static_cast<int>(record->current_severity()); });
 
   const auto write = [&](const std::vector<const IncidentRecord*>& records, std::string_view state) {
     if (records.empty()) return;

@@ -11,7 +11,6 @@
 
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/percent.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/consumers.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/requirements.hpp"
@@ -117,7 +116,7 @@ class ListWriter {
       return host.name != wanted && (is_host_page() || !matches(host.name));
     });
     if (hosts.empty()) return false;
-    sort_stably(hosts, [](const HostState& host) { return -static_cast<int>(host.worst); });
+    std::ranges::stable_sort(hosts, {}, [](const HostState& host) { return -static_cast<int>(host.worst); });
     const auto section =
         is_host_page() ? begin_section(*html_, "hosts", "State") : begin_section(*html_, "hosts", "Hosts");
     write_host_advice(wanted);
@@ -246,7 +245,8 @@ class ListWriter {
     }
     std::vector<std::pair<TargetId, StopOutcome>> outcomes(prediction.clusters.begin(),
                                                            prediction.clusters.end());
-    sort_stably(outcomes, [](const auto& entry) { return -static_cast<int>(entry.second.answer); });
+    std::ranges::stable_sort(outcomes, {},
+                             [](const auto& entry) { return -static_cast<int>(entry.second.answer); });
     write_rows(outcomes, {"target", "can be stopped", "reason"}, kListRows,
                [this](Html& row, const auto& entry) {
                  {

@@ -9,7 +9,6 @@
 #include <tuple>
 #include <utility>
 
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/words.hpp"
 #include "daemon/history/journal/report.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
@@ -103,7 +102,8 @@ std::vector<RecentEvent> ended_problems(const View& view, std::size_t most, std:
         began.subject.empty() ? "" : ": ", journal::in_past_tense(began.text));
     out.push_back({.event = history.ended, .text = with_host_names(find_tuning(view, began.target), text)});
   }
-  sort_stably(out, [](const RecentEvent& recent) { return -recent.event->at.time_since_epoch(); });
+  std::ranges::stable_sort(out, {},
+                           [](const RecentEvent& recent) { return -recent.event->at.time_since_epoch(); });
   out.resize(std::min(out.size(), most));
   return out;
 }

@@ -4,7 +4,6 @@
 #include <bit>
 #include <limits>
 #include <string>
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/signals/consumers/catch_up.hpp"
 #include "probes/signals/consumers/consumer_metrics.hpp"
@@ -191,7 +190,7 @@ void Backlogs::report(SteadyTime now, Samples& out) {
   if (shown.empty()) return;
 
   const bool few = shown.size() * (kMaxOfQueue + std::size(kQueueStatuses)) <= detail_.series_limit;
-  if (!few) sort_stably(shown, [](const Queue* queue) { return queue->progress.status(); });
+  if (!few) std::ranges::stable_sort(shown, {}, [](const Queue* queue) { return queue->progress.status(); });
   std::size_t written = 0;
   unexported_ = shown.size();
   for (const auto* queue : shown) {

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/net/url.hpp"
 #include "probes/common/members/quorums.hpp"
@@ -112,13 +111,14 @@ void RabbitmqLeaders::take(std::span<const wire::RabbitmqQueue* const> queues, S
   std::ranges::sort(leaders, {}, &Leader::topic);
   leaders_ = std::move(leaders);
 
-  sort_stably(replicated, [&ranked](std::size_t at) { return ~ranked[at].second->published.value_or(0); });
+  std::ranges::stable_sort(replicated, {},
+                           [&ranked](std::size_t at) { return ~ranked[at].second->published.value_or(0); });
   replicated.resize(std::min(replicated.size(), kMaxReplicated));
   for (const auto at : replicated) ranked[at].first = std::min(ranked[at].first, QueueNeed::busy);
   std::set<const wire::RabbitmqQueue*> busiest;
   for (const auto at : replicated) busiest.insert(ranked[at].second);
 
-  if (ranked.size() > kMaxReported) sort_stably(ranked, &Ranked::first);
+  if (ranked.size() > kMaxReported) std::ranges::stable_sort(ranked, {}, &Ranked::first);
   ranked.resize(std::min(ranked.size(), kMaxReported));
   omitted_ = static_cast<std::uint32_t>(queues.size() - ranked.size());
   reported_.clear();

@@ -10,7 +10,6 @@
 #include "daemon/app/commands/discover/finding.hpp"
 #include "daemon/app/commands/discover/groups.hpp"
 #include "daemon/app/commands/discover/settings.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 
 namespace qw::discover {
@@ -95,7 +94,7 @@ void read_listeners(Server& server) {
   }
   // A listener between the brokers is the last that a client should use.
   const auto inner = boost::to_upper_copy(value_of(settings, "inter.broker.listener.name"));
-  sort_stably(server.clients, [&](const auto& one) { return one.name == inner; });
+  std::ranges::stable_sort(server.clients, {}, [&](const auto& one) { return one.name == inner; });
 }
 
 /// 1@host:9093,2@host:9093 or, with a dynamic quorum, controller.quorum.bootstrap.servers.

@@ -8,7 +8,6 @@
 #include <optional>
 #include <set>
 
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/core/base/text.hpp"
 
 namespace qw::discover {
@@ -135,7 +134,7 @@ std::vector<std::string> read_ipv4(std::string_view fib_trie, std::string_view r
     if (address.starts_with("127.") || ::inet_pton(AF_INET, address.c_str(), &value) != 1) continue;
     if (out.size() < kMostAddresses && seen.insert(address).second) out.push_back(address);
   }
-  sort_stably(out, [&](const auto& address) { return !is_main(address, routes); });
+  std::ranges::stable_sort(out, {}, [&](const auto& address) { return !is_main(address, routes); });
   return out;
 }
 

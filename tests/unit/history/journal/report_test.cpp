@@ -5,12 +5,12 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <fstream>
 #include <iterator>
 
 #include "daemon/core/base/rfc3339.hpp"
-#include "daemon/core/base/stable_sort.hpp"
 #include "daemon/history/journal/excerpt.hpp"
 #include "daemon/history/journal/incidents.hpp"
 #include "daemon/history/journal/open_events.hpp"
@@ -213,7 +213,7 @@ TEST(Excerpt, TellsTheSameOfItsTimeAsTheWholeJournal) {
   auto whole = long_trouble(100);
   whole.add(300, Kind::daemon, Change::happened, Severity::info, {}, "", "stopped", "the daemon has stopped");
   whole.add(700, Kind::daemon, Change::happened, Severity::info, {}, "", "started", "the daemon has started");
-  sort_stably(whole.events, &Event::at);
+  std::ranges::stable_sort(whole.events, {}, &Event::at);
   const auto asked = options(650, 1000);
   Excerpt excerpt(asked.from - kBefore);
   for (const auto& event : whole.events) excerpt.add(event);
