@@ -47,9 +47,12 @@ Reply runbook(Responders& by, ServerRequest request) {
   page->alerts = by.alerts.alerts(exporting::runbook_name(request.path));
   page->snapshot = by.targets.snapshot();
   page->now = by.clock.wall();
+  page->alertmanager_url = by.site.view().alertmanager_url;
   auto writing = async::run(&by.pool, [page, path = std::move(request.path)] {
-    return exporting::runbook_reply(
-        path, [page](const exporting::RunbookSource& source) { return runbook_now(source.html, *page); });
+    const auto adapt = [page](const exporting::RunbookSource& source) {
+      return runbook_now(source.html, *page);
+    };
+    return exporting::runbook_reply(path, adapt, page->now);
   });
   auto reply = co_await std::move(writing);
   co_return reply ? std::move(*reply) : exporting::timeout_reply(reply.error());
@@ -148,11 +151,12 @@ constexpr Route kRoutes[] = {
      [](Responders& by, ServerRequest request) {
        return page_with_hosts(by, status::List::hosts, std::move(request));
      }},
-    {"/alerts", kGet, "Pending and firing alerts.",
+    {"/alerts", kGet, "Pending and firing alerts, and the problems whose alerts are waiting or folded.",
      [](Responders& by, ServerRequest request) {
        return by.site.list_page(status::List::alerts, std::move(request));
      }},
-    {"/search", kGet, "Targets, members, hosts, alerts, queues and consumer groups whose name contains `q`.",
+    {"/search", kGet,
+     "Targets, members, hosts, alerts, open incidents, queues and consumer groups whose name contains `q`.",
      [](Responders& by, ServerRequest request) {
        return page_with_hosts(by, status::List::search, std::move(request));
      }},
@@ -173,11 +177,13 @@ constexpr Route kRoutes[] = {
      }},
     {"/replay/NAME", kGet,
      "Compares how often the alert would have fired this week under the current rules with how often it did. "
-     "Replays the recording, which takes a few seconds and at most 32 MiB.",
+     "Replays the recording, which takes a few seconds and at most 32 MiB. `threshold` tries another value "
+     "of the alert's threshold for all targets.",
      [](Responders& by, ServerRequest request) {
        const auto& configuration = by.configuration;
-       return by.replays.page(std::string(name_in(request, rules::kReplayPages)), by.rules.groups(),
-                              settings_of(configuration.config(), configuration.url()),
+       return by.replays.page(std::string(name_in(request, rules::kReplayPages)),
+                              std::string(trim(exporting::Form(request.query, "").get("threshold"))),
+                              by.rules.groups(), settings_of(configuration.config(), configuration.url()),
                               replay::tunings_of(configuration.config()));
      }},
     {"/runbooks/NAME", kGet,
@@ -189,7 +195,8 @@ constexpr Route kRoutes[] = {
     {"/metrics", kGet, "All metrics in the Prometheus text or OpenMetrics format. Supports gzip.",
      [](Responders& by, ServerRequest request) { return by.site.metrics(std::move(request)); }},
     {"/api/v1/targets", kGet,
-     "The latest probe round of each target as JSON: facts, samples and failure reasons.",
+     "The latest probe round of each target as JSON: facts, samples and failure reasons. Parameters: "
+     "`system`, `target`.",
      [](Responders& by, ServerRequest request) { return by.site.targets(std::move(request)); }},
     {"/api/v1/causes", kGet, "The current causes as JSON, with their evidence and the affected targets.",
      current_causes},

@@ -33,15 +33,6 @@ std::string_view describe_wait(WaitReason reason) {
   return "because a shorter problem is not reported";
 }
 
-std::string describe_stage(const Problem& problem) {
-  if (problem.is_firing()) return "reported";
-  if (problem.stage == Stage::reported) return "due, but " + describe_progress(problem);
-  if (problem.stage == Stage::waiting)
-    return fmt::format("waiting: it has lasted {:.0f} of {:.0f} s, {}", problem.lasted, problem.wait,
-                       describe_wait(problem.wait_reason));
-  return fmt::format("hidden: {}", describe_hiding(problem.hidden_by));
-}
-
 std::string explain_problem(const Problem& problem, bool names_alert) {
   constexpr std::size_t kMaxLine = 2000;
   const auto subject = problem.target.name.empty() ? "" : causes::describe(problem.target) + ": ";
@@ -84,6 +75,15 @@ std::string describe_wait_origin(const Problem& problem, const Tuning* tuning) {
   if (problem.wait_reason != WaitReason::confirmation) return std::string(describe_wait(problem.wait_reason));
   if (problem.wait == problem.code->wait) return "built-in default";
   return fmt::format("built-in default of {}, adjusted by the daemon", spoken_duration(problem.code->wait));
+}
+
+std::string describe_stage(const Problem& problem) {
+  if (problem.is_firing()) return "reported";
+  if (problem.stage == Stage::reported) return "due, but " + describe_progress(problem);
+  if (problem.stage == Stage::waiting)
+    return fmt::format("waiting: it has lasted {:.0f} of {:.0f} s, {}", problem.lasted, problem.wait,
+                       describe_wait(problem.wait_reason));
+  return fmt::format("hidden: {}", describe_hiding(problem.hidden_by));
 }
 
 std::string describe_progress(const Problem& problem) {

@@ -30,6 +30,8 @@ std::vector<const Problem*> problems_of_alert(std::span<const std::shared_ptr<co
 /// Where the wait of a problem comes from: "built-in default". `tuning` is that of its target, and may be
 /// null.
 std::string describe_wait_origin(const Problem& problem, const Tuning* tuning);
+/// "reported", or why the alert is waiting or hidden.
+std::string describe_stage(const Problem& problem);
 /// Why the alert of a reported problem does not fire.
 std::string describe_progress(const Problem& problem);
 /// "another alert for the same fault implies it"

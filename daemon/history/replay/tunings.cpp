@@ -11,6 +11,20 @@ Tunings tunings_of(const config::Config& config) {
   return out;
 }
 
+Tunings with_threshold(Tunings tunings, Threshold which, double value) {
+  Thresholds tried;
+  tried[which] = value;
+  const auto apply = [&](TuningPtr& tuning) {
+    auto changed = tuning ? *tuning : Tuning();
+    changed.thresholds = tried.over(changed.thresholds, ThresholdLevel::target);
+    for (auto& consumer : changed.consumers) consumer.thresholds[which].reset();
+    tuning = std::make_shared<const Tuning>(std::move(changed));
+  };
+  for (auto& [id, tuning] : tunings.by_target) apply(tuning);
+  apply(tunings.others);
+  return tunings;
+}
+
 Tunings tunings_without_discovery(const config::Config& config) {
   auto out = tunings_of(config);
   if (config.templates.empty()) return out;

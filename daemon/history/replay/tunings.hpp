@@ -29,5 +29,7 @@ struct Tunings {
 Tunings tunings_of(const config::Config& config);
 /// For a replay without the API server: a recorded target gets the values of the template that fits its name.
 Tunings tunings_without_discovery(const config::Config& config);
+/// With this value for every target and consumer, in place of the configured ones.
+Tunings with_threshold(Tunings tunings, Threshold which, double value);
 
 }  // namespace qw::replay

@@ -11,6 +11,7 @@ namespace {
 
 /// The page of alerts has the rest.
 constexpr RowList::Limits kRows{.rows = 30, .bytes = 6'000};
+constexpr RowList::Limits kAllRows{.rows = 200, .bytes = 300'000};
 
 void write_state(Html& html, const AlertView& alert, WallTime now) {
   const auto cell = html.in("td", {{"data-n", "state"}});
@@ -40,18 +41,32 @@ std::string evidence_of(const AlertView& alert) {
   return out;
 }
 
+void write_name_cell(Html& html, std::string_view name, journal::Severity severity, const TargetId& target) {
+  const auto cell = html.in("th", {{"scope", "row"}});
+  write_severity(html, severity);
+  html.text(" ");
+  html.leaf("a", {{"class", "name"}, {"href", rules::alert_path(name)}}, name);
+  if (target.name.empty()) return;
+  const auto line = html.in("div");
+  write_target(html, target);
+}
+
+void write_unsent(Html& html, const UnsentAlert& alert, WallTime now) {
+  const auto line = html.in("tr");
+  write_name_cell(html, alert.name, alert.severity, alert.target);
+  {
+    const auto cell = html.in("td", {{"data-n", "state"}});
+    html.text(sentence(alert.reason));
+    const auto since = html.in("p", {{"class", "soft"}});
+    html.text("observed since ");
+    write_time(html, alert.since, now);
+  }
+  html.leaf("td", {{"data-n", "details"}}, sentence(alert.text));
+}
+
 void write_alert(Html& html, const AlertView& alert, WallTime now) {
   const auto line = html.in("tr");
-  {
-    const auto cell = html.in("th", {{"scope", "row"}});
-    write_severity(html, alert.severity);
-    html.text(" ");
-    html.leaf("a", {{"class", "name"}, {"href", rules::alert_path(alert.name)}}, alert.name);
-    if (!alert.target.name.empty()) {
-      const auto target = html.in("div");
-      write_target(html, alert.target);
-    }
-  }
+  write_name_cell(html, alert.name, alert.severity, alert.target);
   write_state(html, alert, now);
   {
     const auto cell = html.in("td", {{"data-n", "details"}});
@@ -69,34 +84,52 @@ void write_alert(Html& html, const AlertView& alert, WallTime now) {
 
 void write_alerts(const View& view, bool may_fold, RowList::Limits limits, Html& html) {
   const auto& alerts = view.alerts;
-  if (alerts.shown.empty() && alerts.any_rules)
+  const bool is_empty = alerts.shown.empty() && alerts.all_unsent == 0;
+  if (is_empty && alerts.any_rules)
     return write_healthy_section(html, "alerts", "Alerts", "No alerts are pending or firing.");
   const auto line =
-      alerts.shown.empty()
-          ? "No alerting rules are loaded."
-          : fmt::format("{} firing, {} pending{}.", alerts.firing, alerts.pending,
-                        alerts.unknown == 0 ? "" : fmt::format(", {} of them unknown", alerts.unknown));
-  const bool folds = may_fold && !alerts.shown.empty();
+      is_empty ? "No alerting rules are loaded."
+               : fmt::format(
+                     "{} firing, {} pending{}{}.", alerts.firing, alerts.pending,
+                     alerts.unknown == 0 ? "" : fmt::format(", {} of them unknown", alerts.unknown),
+                     alerts.all_unsent == 0 ? "" : fmt::format(", {} waiting or folded", alerts.all_unsent));
+  const bool folds = may_fold && !is_empty;
   const auto section = begin_folded(html, "alerts", "Alerts", folds ? line : "",
                                     alerts.firing > 0 ? LineStyle::problem : LineStyle::neutral);
   if (!folds) html.leaf("p", {{"class", "soft"}}, line);
-  if (alerts.shown.empty()) return;
-  const TableLayout layout{.columns = {"alert", "state", "details", "runbook"},
-                           .limits = limits,
-                           .more = " alerts",
-                           .total = alerts.firing + alerts.pending};
-  write_table(html, layout, alerts.shown,
-              [&](Html& row, const auto& alert) { write_alert(row, alert, view.wall); });
+  if (!alerts.shown.empty()) {
+    const TableLayout layout{.columns = {"alert", "state", "details", "runbook"},
+                             .limits = limits,
+                             .more = " alerts",
+                             .total = alerts.firing + alerts.pending};
+    write_table(html, layout, alerts.shown,
+                [&](Html& row, const auto& alert) { write_alert(row, alert, view.wall); });
+  }
+  if (alerts.unsent.empty()) return;
+  // The reasons count seconds, and the overview is sent to every viewer whenever it changes.
+  if (may_fold) {
+    const auto more = html.in("p", {{"class", "more"}});
+    return html.leaf("a", {{"href", "/alerts"}}, "Show the waiting and folded alerts");
+  }
+  html.leaf("h3", "Waiting or folded");
+  write_unsent_alerts(html, alerts.unsent, alerts.all_unsent, view.wall);
 }
 
 }  // namespace
+
+void write_unsent_alerts(Html& html, const std::vector<UnsentAlert>& alerts, std::size_t total,
+                         WallTime now) {
+  const TableLayout layout{
+      .columns = {"alert", "state", "details"}, .limits = kAllRows, .more = " alerts", .total = total};
+  write_table(html, layout, alerts, [now](Html& row, const auto& alert) { write_unsent(row, alert, now); });
+}
 
 void write_alert_list(const View& view, Html& html) {
   write_alerts(view, /*may_fold=*/true, kRows, html);
 }
 
 void write_all_alerts(const View& view, Html& html) {
-  write_alerts(view, /*may_fold=*/false, {.rows = 200, .bytes = 300'000}, html);
+  write_alerts(view, /*may_fold=*/false, kAllRows, html);
 }
 
 }  // namespace qw::status

@@ -15,9 +15,12 @@ std::string alert_page(const View& view, std::string_view name, std::string_view
                        std::string_view as_text, std::string_view explanation) {
   Html html;
   html.leaf("h1", name);
-  write_alert_list(view, html);
+  // Without a rule, the explanation says what is wrong with the name.
+  if (view.alerts.any_rules) write_all_alerts(view, html);
   auto out = page_head(std::string(name) + " \xE2\x80\x93 quorumwatch", path, "", view.wall) + html.take();
-  out += "<section><h2>Explanation</h2><pre>" + escaped_lines(explanation, kMaxExplained) + "</pre>";
+  out += R"(<section id="part-explanation">)"
+         "<h2>Explanation</h2><pre>" +
+         escaped_lines(explanation, kMaxExplained) + "</pre>";
   Html links;
   links.leaf("a", {{"href", as_text}}, "View as plain text");
   {

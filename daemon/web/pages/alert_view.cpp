@@ -4,6 +4,9 @@
 #include <iterator>
 #include <tuple>
 
+#include "daemon/alerting/health/explanation.hpp"
+#include "daemon/alerting/health/verdict.hpp"
+
 namespace qw::status {
 namespace {
 
@@ -51,6 +54,35 @@ auto rank(const ActiveAlert* alert) {
                     alert->active_at);
 }
 
+void add_unsent(const rules::RuleEngine& engine, std::string_view name, std::size_t most, AlertViews& into) {
+  const auto state = engine.verdict().state();
+  std::vector<const health::Problem*> found;
+  for (const auto& episodes : state) {
+    for (const auto& [key, episode] : *episodes) {
+      for (const auto& problem : episode.problems) {
+        const auto alert = problem.code->alert;
+        if (problem.is_firing() || problem.state != health::State::failing) continue;
+        if ((name.empty() || alert == name) && std::ranges::binary_search(into.built_in, alert))
+          found.push_back(&problem);
+      }
+    }
+  }
+  into.all_unsent = found.size();
+  const auto end = found.begin() + static_cast<std::ptrdiff_t>(std::min(most, found.size()));
+  std::ranges::partial_sort(found, end, {}, [](const health::Problem* problem) {
+    return std::pair(-static_cast<int>(problem->severity), problem->since);
+  });
+  for (const auto* problem : std::span(found.begin(), end)) {
+    into.unsent.push_back({.name = problem->code->alert,
+                           .severity = problem->severity,
+                           .target = problem->target,
+                           .team = std::string(problem->labels.get("team")),
+                           .since = problem->since,
+                           .text = problem->text,
+                           .reason = health::describe_stage(*problem)});
+  }
+}
+
 }  // namespace
 
 AlertViews alerts_of(const rules::RuleEngine& engine, Nanoseconds offset, std::string_view name,
@@ -62,6 +94,8 @@ AlertViews alerts_of(const rules::RuleEngine& engine, Nanoseconds offset, std::s
       const auto& states = engine.group(group).alerts(rule);
       if (!states || (!name.empty() && states->rule().name != name)) continue;
       out.any_rules = true;
+      if (const auto known = health::find_alert(states->rule().name).name; !known.empty())
+        out.built_in.push_back(known);
       for (const auto& entry : states->all()) {
         const auto& alert = *entry.alert;
         if (alert.state == AlertState::inactive) continue;
@@ -77,9 +111,13 @@ AlertViews alerts_of(const rules::RuleEngine& engine, Nanoseconds offset, std::s
   for (std::size_t i = 0; i < shown; ++i) {
     out.shown.push_back(copy(*active[i], offset));
     const auto sent = rules::labels_to_send(*active[i]).back();
+    out.shown.back().worsened = sent.get(health::kWorsenedLabel);
     if (suppression) out.shown.back().suppression = suppression(sent);
     if (delivery && out.shown.back().firing) out.shown.back().delivery = delivery(sent);
   }
+  std::ranges::sort(out.built_in);
+  out.built_in.erase(std::ranges::unique(out.built_in).begin(), out.built_in.end());
+  add_unsent(engine, name, most, out);
   return out;
 }
 

@@ -29,6 +29,17 @@ struct AlertView {
   std::string cause = {};
   std::string_view delivery = {};  ///< a literal; empty unless this daemon fires the alert
   std::string sides = {};          ///< of a split brain, one on each line
+  std::string worsened = {};       ///< the label of its latest page
+};
+
+/// A problem of the verdict whose alert does not fire, because it is waiting or folded.
+struct UnsentAlert {
+  std::string_view name;  ///< a literal
+  journal::Severity severity = journal::Severity::warning;
+  TargetId target;
+  std::string team;
+  WallTime since;
+  std::string text, reason;
 };
 
 /// Takes the labels that the rule gave an alert.
@@ -40,6 +51,9 @@ struct AlertViews {
   std::vector<AlertView> shown;                      ///< firing ones first, then by severity, then the oldest
   std::size_t firing = 0, pending = 0, unknown = 0;  ///< of all, those that are not shown too
   bool any_rules = false;                            ///< false: there is nothing that could fire
+  std::vector<UnsentAlert> unsent = {};              ///< by severity, then the oldest
+  std::size_t all_unsent = 0;
+  std::vector<std::string_view> built_in = {};  ///< the names of the loaded ones; literals
 };
 
 /// Copies at most `most` of the engine's alerts. `offset` is what makes wall time of its time line; `name`:

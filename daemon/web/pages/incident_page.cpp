@@ -14,6 +14,7 @@
 #include "daemon/history/journal/incidents.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/history/week/history.hpp"
+#include "daemon/web/pages/alert_actions.hpp"
 #include "daemon/web/pages/disabled_alert.hpp"
 #include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/leading_alert.hpp"
@@ -95,6 +96,7 @@ void write_diagnosis(Html& html, const IncidentRecord& record, const View& view)
     html.leaf("p", with_host_names(find_tuning(view, record.worst.target), record.summary()));
   }
   write_first_step(html, record.first_step(view.conditions));
+  if (alert != nullptr) write_alert_actions(html, *alert, view);
   write_incident_sides(html, record, view);
   if (!record.ongoing.empty() && record.ongoing.front().severity < record.worst.severity)
     html.leaf("p", {{"class", "behind"}},
@@ -228,6 +230,16 @@ void write_problem_table(Html& html, const IncidentProblems& problems, bool aler
   rows.finish(html, total);
 }
 
+void write_unsent_of_incident(Html& html, const IncidentRecord& record, const View& view) {
+  auto unsent = view.alerts.unsent;
+  std::erase_if(unsent, [&record](const UnsentAlert& alert) {
+    return record.ended || !std::ranges::binary_search(record.targets, alert.target);
+  });
+  if (unsent.empty()) return;
+  const auto section = begin_section(html, "unsent", "Waiting or folded alerts of the affected targets");
+  write_unsent_alerts(html, unsent, unsent.size(), view.wall);
+}
+
 void write_episodes(Html& html, const IncidentRecord& record, WallTime now) {
   if (record.episodes < 2) return;
   const auto section = begin_section(html, "episodes", "Episodes");
@@ -317,6 +329,7 @@ void write_incident(Html& html, const View& view, const IncidentDetails& details
                        record.first_step(view.conditions));
   write_problem_table(html, problems, false, view.wall);
   write_problem_table(html, problems, true, view.wall);
+  write_unsent_of_incident(html, record, view);
   write_episodes(html, record, view.wall);
   write_incident_plots(html, view, record);
   write_incident_timeline(html, details, view.wall);
@@ -362,10 +375,7 @@ void write_incident_list(Html& html, const std::vector<IncidentRecord>& latest, 
   const auto write = [&](const std::vector<const IncidentRecord*>& records, std::string_view state) {
     if (records.empty()) return;
     html.leaf("h3", sentence(std::string(state)));
-    const TableLayout layout{
-        .columns = {"severity", "incident", "began"}, .limits = kListedIncidents, .css_class = state};
-    write_table(html, layout, records,
-                [&](Html& row, const auto* record) { write_incident_row(row, *record, view); });
+    write_incident_table(html, records, state, view);
   };
   if (open.empty()) html.leaf("p", {{"class", "good"}}, "\xE2\x9C\x93 No incident is open.");
   write(open, "open");
@@ -374,25 +384,36 @@ void write_incident_list(Html& html, const std::vector<IncidentRecord>& latest, 
 
 }  // namespace
 
+void write_incident_table(Html& html, const std::vector<const IncidentRecord*>& records,
+                          std::string_view state, const View& view) {
+  const TableLayout layout{
+      .columns = {"severity", "incident", "began"}, .limits = kListedIncidents, .css_class = state};
+  write_table(html, layout, records,
+              [&](Html& row, const auto* record) { write_incident_row(row, *record, view); });
+}
+
 std::string incident_page(const View& view, std::string_view id, const journal::FoundIncidents& found) {
   Html html;
-  if (!found.warning.empty()) html.leaf("p", {{"class", "bad"}}, found.warning);
-  if (found.wanted) {
-    write_incident(html, view, *found.wanted);
-  } else if (id.empty()) {
-    html.leaf("h1", "Incidents");
-    write_incident_list(html, found.latest, view);
-  } else {
-    html.leaf(
-        "h1",
-        "This daemon's journal does not have the incident. It may have expired, or another daemon may have "
-        "recorded it.");
-    write_all_alerts(view, html);
-    write_incident_list(html, found.latest, view);
+  {
+    const auto part = html.in("div", {{"id", "part-incident"}});
+    if (!found.warning.empty()) html.leaf("p", {{"class", "bad"}}, found.warning);
+    if (found.wanted) {
+      write_incident(html, view, *found.wanted);
+    } else if (id.empty()) {
+      html.leaf("h1", "Incidents");
+      write_incident_list(html, found.latest, view);
+    } else {
+      html.leaf(
+          "h1",
+          "This daemon's journal does not have the incident. It may have expired, or another daemon may "
+          "have recorded it.");
+      write_all_alerts(view, html);
+      write_incident_list(html, found.latest, view);
+    }
   }
   // The links are relative to the requested path, which may contain slashes.
   const auto path = std::string(rules::kIncidentPages) + std::string(id);
-  const auto title = found.wanted ? "Incident " + found.wanted->record.id : "Incidents";
+  const auto title = found.wanted ? found.wanted->record.headline() : "Incidents";
   return page_head(title + " \xE2\x80\x93 quorumwatch", path, "", view.wall) + html.take() + page_tail();
 }
 

@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "daemon/alerting/rules/links.hpp"
 #include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/percent.hpp"
 #include "daemon/core/model/consumers.hpp"
@@ -18,6 +19,7 @@
 #include "daemon/web/pages/cluster.hpp"
 #include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/host_states.hpp"
+#include "daemon/web/pages/incident_page.hpp"
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/row_list.hpp"
@@ -92,7 +94,7 @@ class ListWriter {
   bool write_clusters() {
     std::vector<const Round*> found;
     for (const auto& [id, round] : rounds_) {
-      if (matches(id.system + " " + id.name) || has_matching_member(*round)) found.push_back(round);
+      if (matches(id) || has_matching_member(*round)) found.push_back(round);
     }
     if (found.empty()) return false;
     const auto section = begin_section(*html_, "clusters", "Clusters");
@@ -144,9 +146,14 @@ class ListWriter {
     const bool is_cut = alerts.shown.size() < alerts.firing + alerts.pending;
     if (is_filtered) {
       std::erase_if(alerts.shown, [this](const AlertView& alert) {
-        return (!query_->team.empty() && alert.labels.get("team") != query_->team) ||
-               !matches(fmt::format("{} {} {}", alert.name, alert.target.name, alert.description));
+        return !is_of_team(alert.labels.get("team")) ||
+               !(matches(alert.target) || matches(fmt::format("{} {}", alert.name, alert.description)));
       });
+      std::erase_if(alerts.unsent, [this](const UnsentAlert& alert) {
+        return !is_of_team(alert.team) ||
+               !(matches(alert.target) || matches(fmt::format("{} {}", alert.name, alert.text)));
+      });
+      alerts.all_unsent = alerts.unsent.size();
       alerts.firing = static_cast<std::size_t>(std::ranges::count_if(alerts.shown, &AlertView::firing));
       alerts.pending = alerts.shown.size() - alerts.firing;
       alerts.unknown = static_cast<std::size_t>(std::ranges::count_if(
@@ -155,8 +162,40 @@ class ListWriter {
     if (is_filtered && is_cut)
       html_->leaf("p", {{"class", "more"}},
                   fmt::format("Only the {} most severe alerts were searched.", view_->alerts.shown.size()));
-    if (alerts.shown.empty() && (query_->list == List::search || is_cut)) return false;
+    // That nothing matches is no sign of health.
+    if (alerts.shown.empty() && alerts.unsent.empty() && (query_->list == List::search || is_filtered))
+      return false;
     write_all_alerts(shown, *html_);
+    return true;
+  }
+
+  bool write_rules() {
+    auto found = view_->alerts.built_in;
+    std::erase_if(found, [this](std::string_view name) { return !matches(name); });
+    if (found.empty()) return false;
+    const auto section = begin_section(*html_, "rules", "Built-in alerts");
+    const auto list = html_->in("ul", {{"class", "links"}});
+    for (const auto name : found) {
+      const auto item = html_->in("li");
+      html_->leaf("a", {{"href", rules::alert_path(name)}}, name);
+    }
+    return true;
+  }
+
+  bool write_incidents() {
+    std::vector<const journal::IncidentRecord*> found;
+    for (const auto& incident : *view_->incidents) {
+      const auto& targets = incident.targets;
+      const bool is_wanted =
+          matches(fmt::format("{} {} {}", incident.id, incident.headline(), incident.cause())) ||
+          std::ranges::any_of(targets, [this](const TargetId& id) { return matches(id); });
+      const auto is_shown = [this](const TargetId& id) { return rounds_.contains(id); };
+      if (is_wanted && (query_->team.empty() || std::ranges::any_of(targets, is_shown)))
+        found.push_back(&incident);
+    }
+    if (found.empty()) return false;
+    const auto section = begin_section(*html_, "incidents", "Open incidents");
+    write_incident_table(*html_, found, "open", *view_);
     return true;
   }
 
@@ -187,6 +226,12 @@ class ListWriter {
 
  private:
   bool matches(std::string_view text) const { return text_.empty() || lower_case(text).contains(text_); }
+
+  /// As the pages write a target, or as the commands take it.
+  bool matches(const TargetId& id) const {
+    return matches(fmt::format("{0} {1} {0}/{1}", id.system, id.name));
+  }
+  bool is_of_team(std::string_view team) const { return query_->team.empty() || team == query_->team; }
 
   StopPrediction predict(std::string_view host) const {
     return *predict_ ? (*predict_)(std::string(host)) : StopPrediction();
@@ -324,14 +369,17 @@ std::string list_page(const View& view, const ListQuery& query, const StopPredic
   Html html;
   ListWriter writer(view, query, predict, html);
   {
-    // A search reads every queue, so its results are not refreshed.
-    const auto part = html.in("div", {{"id", is_search ? "results" : "part-list"}});
+    const auto part = html.in("div", {{"id", "part-list"}});
     writer.write_teams();
     bool found = false;
     if (is_search || query.list == List::clusters) found |= writer.write_clusters();
     if (is_search || query.list == List::hosts) found |= writer.write_hosts();
     if (is_search || query.list == List::alerts) found |= writer.write_alerts();
-    if (is_search && !query.text.empty()) found |= writer.write_consumers();
+    if (is_search && !query.text.empty()) {
+      found |= writer.write_incidents();
+      found |= writer.write_consumers();
+      found |= writer.write_rules();
+    }
     if (!found) html.leaf("p", {{"class", "soft"}}, "Nothing matches.");
   }
   const auto title = writer.is_host_page() ? "Host " + query.text : std::string(name);

@@ -21,27 +21,6 @@ constexpr Writer kWriters[] = {
     {"part-timeline", write_timeline},
 };
 
-}  // namespace
-
-std::vector<Section> sections(const View& view) {
-  std::vector<Section> out;
-  for (const auto& [id, write] : kWriters) {
-    Html html;
-    {
-      const auto part = html.in("div", {{"id", id}});
-      write(view, html);
-    }
-    out.push_back({std::string(id), html.take()});
-  }
-  return out;
-}
-
-std::string way_home(std::string_view path) {
-  std::string out;
-  for (auto folders = std::ranges::count(path, '/'); folders > 1; --folders) out += "../";
-  return out.empty() ? "./" : out;
-}
-
 std::string navigation(std::string_view path) {
   struct Link {
     std::string_view name, path, prefix;
@@ -74,6 +53,52 @@ std::string navigation(std::string_view path) {
   return html.take();
 }
 
+}  // namespace
+
+std::vector<Section> sections(const View& view) {
+  std::vector<Section> out;
+  for (const auto& [id, write] : kWriters) {
+    Html html;
+    {
+      const auto part = html.in("div", {{"id", id}});
+      write(view, html);
+    }
+    out.push_back({std::string(id), html.take()});
+  }
+  return out;
+}
+
+std::string way_home(std::string_view path) {
+  std::string out;
+  for (auto folders = std::ranges::count(path, '/'); folders > 1; --folders) out += "../";
+  return out.empty() ? "./" : out;
+}
+
+std::string page_header(std::string_view path, WallTime now) {
+  Html html;
+  {
+    const auto state = html.in("p", {{"id", "state"}, {"class", "soft"}});
+    html.text("as of ");
+    const auto full = format_time(now);
+    html.leaf("time", {{"id", "as-of"}, {"datetime", full}}, format_time_of_day(now));
+    html.text(" ");
+    // The script enables it.
+    html.leaf("button", {{"id", "zone"}, {"type", "button"}, {"disabled", ""}}, "UTC");
+    html.text(" ");
+    html.leaf("span", {{"id", "connection"}, {"role", "status"}}, "");
+  }
+  return "<header>" + navigation(path) + html.take() + "</header>";
+}
+
+std::string missing_page(std::string_view title, std::string_view path, WallTime now) {
+  Html html;
+  {
+    const auto part = html.in("div", {{"id", "part-missing"}});
+    html.leaf("h1", title);
+  }
+  return page_head(title, path, "", now) + html.take() + page_tail();
+}
+
 std::string page_head(std::string_view title, std::string_view path, std::string_view live, WallTime now) {
   Html html;
   html.doctype();
@@ -96,19 +121,7 @@ std::string page_head(std::string_view title, std::string_view path, std::string
   out += html.take() + "</head>";
   out += fmt::format(R"(<body data-live="{}">)", escaped(from_base(live)));
   html.leaf("a", {{"class", "skip"}, {"href", std::string(path) + "#main"}}, "Skip to current problems");
-  out += html.take() + "<header>" + navigation(path);
-  {
-    const auto state = html.in("p", {{"id", "state"}, {"class", "soft"}});
-    html.text("as of ");
-    const auto full = format_time(now);
-    html.leaf("time", {{"id", "as-of"}, {"datetime", full}}, format_time_of_day(now));
-    html.text(" ");
-    // The script enables it.
-    html.leaf("button", {{"id", "zone"}, {"type", "button"}, {"disabled", ""}}, "UTC");
-    html.text(" ");
-    html.leaf("span", {{"id", "connection"}, {"role", "status"}}, "");
-  }
-  return out + html.take() + R"(</header><main id="main" tabindex="-1">)";
+  return out + html.take() + page_header(path, now) + R"(<main id="main" tabindex="-1">)";
 }
 
 std::string page_tail() {

@@ -21,7 +21,7 @@ struct Section {
 std::vector<Section> sections(const View& view);
 
 /// What comes before and after the sections. `path`: of the page itself; `live`: where the script listens for
-/// changes.
+/// changes. Without it, the script fetches a page again every few seconds if an ID starts with "part-".
 std::string page_head(std::string_view title, std::string_view path, std::string_view live, WallTime now);
 /// From a page at this path to "/", without a path that another web server may have put before it: "../".
 std::string way_home(std::string_view path);
@@ -34,8 +34,10 @@ struct TargetQuery {
 /// The page of one target. `round` is of the view's snapshot.
 std::string target_page(const View& view, const Round& round, const TargetQuery& query = {});
 
-/// The links to the main pages and the search field, for the page at `path`.
-std::string navigation(std::string_view path);
+/// The part of page_head() with the links to the main pages, the search field and the time of the data.
+std::string page_header(std::string_view path, WallTime now);
+/// For something that does not exist, at least not now.
+std::string missing_page(std::string_view title, std::string_view path, WallTime now);
 
 /// The page of one alert, at `path`. The view has the alerts of that name; `explanation` says why it fires or
 /// not, and is served as plain text at `as_text`.

@@ -5,6 +5,7 @@
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/service_checks.hpp"
 #include "daemon/history/changes/details.hpp"
+#include "daemon/web/pages/history_ranges.hpp"
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
@@ -93,7 +94,9 @@ std::string target_page(const View& view, const Round& round, const TargetQuery&
     html.leaf("a", {{"id", "raw"}, {"href", path + "?raw=1"}}, "Raw probe results and metrics");
   }
   const auto title = round.target.system + " " + round.target.name + " \xE2\x80\x93 quorumwatch";
-  return page_head(title, query.raw ? path + "?raw=1" : path, "", view.wall) + html.take() + page_tail();
+  const auto range = kHistoryRanges.at(index_of_range(query.range));
+  const auto variant = query.raw ? "?raw=1" : query.range.empty() ? "" : fmt::format("?range={}", range.name);
+  return page_head(title, path + variant, "", view.wall) + html.take() + page_tail();
 }
 
 }  // namespace qw::status

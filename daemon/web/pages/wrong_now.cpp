@@ -78,6 +78,8 @@ std::string what_else(const View& view) {
   if (view.alerts.pending > 0) {
     out += fmt::format(" {} pending.", count(view.alerts.pending, "alert"));
   }
+  if (view.alerts.all_unsent > 0)
+    out += fmt::format(" {} waiting or folded.", count(view.alerts.all_unsent, "alert"));
   const auto unverified = std::ranges::count_if(rounds, [](const auto& round) {
     return round->success && !why_unverified(*round->facts, Operation::write).empty();
   });
@@ -146,7 +148,8 @@ void write_wrong_now(const View& view, Html& html) {
   const auto worst = overall_severity(view);
   // A minor fault must not take the headline from an unrelated outage.
   const bool cause_first = !faults.empty() && faults.front().severity >= worst;
-  const bool fine = worst == Severity::info;
+  // A cause or an incident that concerns no target of this daemon has no severity here, but is no good news.
+  const bool fine = worst == Severity::info && faults.empty() && view.incidents->empty();
   const auto title = cause_first ? faults.front().cause->summary : headline(view);
   const auto section = html.in(
       "section",
@@ -161,7 +164,7 @@ void write_wrong_now(const View& view, Html& html) {
   write_incident_cards(view, problems, title, html);
   if (const auto behind = replicas_behind(view); !behind.empty())
     html.leaf("p", {{"class", "behind"}}, behind);
-  if (fine) write_blind_spots(view, html);
+  if (worst == Severity::info) write_blind_spots(view, html);
   // Below the problems, which must fit on a phone's first screen.
   for (const auto& warning : view.configuration_warnings) html.leaf("p", {{"class", "notice"}}, warning);
   if (!view.delivery_note.empty()) html.leaf("p", {{"class", "behind"}}, view.delivery_note);

@@ -75,7 +75,29 @@ void write_rows(const std::vector<Fired>& rows, const std::vector<Fired>& others
   list.finish(html, rows.size());
 }
 
+void write_threshold_form(Html& html, const ThresholdSpec& spec, std::string_view path,
+                          const ReplayedWeek& week) {
+  const auto form = html.in("form", {{"action", status::from_base(path)}});
+  {
+    const auto label = html.in("label");
+    html.text("Try another ");
+    html.leaf("code", spec.key);
+    html.text(" for all targets: ");
+    html.lone("input", {{"name", "threshold"},
+                        {"value", week.threshold ? print_threshold(spec, *week.threshold) : ""},
+                        {"placeholder", spec.is_duration ? "5m" : "10"}});
+  }
+  html.text(" ");
+  html.leaf("button", "Replay");
+}
+
 }  // namespace
+
+const ThresholdSpec* threshold_of_alert(std::string_view alert) {
+  const auto specs = threshold_specs();
+  const auto found = std::ranges::find(specs, alert, &ThresholdSpec::alert);
+  return found == specs.end() ? nullptr : &*found;
+}
 
 std::string replay_page(std::string_view alert, std::string_view path, const ReplayedWeek& week) {
   Html html;
@@ -83,6 +105,11 @@ std::string replay_page(std::string_view alert, std::string_view path, const Rep
   const auto& span = week.outcome.span;
   {
     const auto section = status::begin_section(html, "week", "This week");
+    const auto* const spec = threshold_of_alert(alert);
+    if (spec != nullptr) write_threshold_form(html, *spec, path, week);
+    const auto basis = spec != nullptr && week.threshold
+                           ? fmt::format("{}: {}", spec->key, print_threshold(*spec, *week.threshold))
+                           : "the current rules";
     if (const auto found = week.outcome.unrecorded.find(alert); found != week.outcome.unrecorded.end()) {
       html.leaf("p", "This alert cannot be replayed, because " + found->second + " is not recorded.");
     } else if (week.too_large) {
@@ -102,9 +129,8 @@ std::string replay_page(std::string_view alert, std::string_view path, const Rep
       const auto then = of_alert(week.then, alert);
       {
         const auto line = html.in("p");
-        html.text(now.empty() ? "With the current rules, this alert would not have fired since "
-                              : "With the current rules, this alert would have fired " + sum_of(now, week) +
-                                    ", since ");
+        html.text(fmt::format("With {}, this alert would {} since ", basis,
+                              now.empty() ? "not have fired" : "have fired " + sum_of(now, week) + ","));
         status::write_time(html, *span.from, week.made);
         html.text(" (the start of the recording). ");
         html.text(then.empty() ? "The alert did not actually fire in that period."
@@ -115,13 +141,15 @@ std::string replay_page(std::string_view alert, std::string_view path, const Rep
       std::ranges::copy_if(then, std::back_inserter(gone),
                            [&now](const Fired& fired) { return !find_same(fired, now, replay::kSlack); });
       if (!gone.empty()) {
-        html.leaf("h3", "Fired, but would not fire with the current rules");
+        html.leaf("h3", "Fired, but would not fire with " + basis);
         write_rows(gone, now, "would fire now", week, html);
       }
     }
     const auto hint = html.in("p", {{"class", "soft"}});
     html.text("To test other rules against this recording, run ");
     html.leaf("code", "quorumwatch replay --compare=FILE");
+    html.text(". To test the thresholds of a whole configuration, run ");
+    html.leaf("code", "quorumwatch replay --config.file=FILE");
     html.text(".");
   }
   html.leaf("a", {{"href", rules::alert_path(alert)}}, "Current evaluation of this alert");

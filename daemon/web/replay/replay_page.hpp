@@ -1,8 +1,10 @@
 #pragma once
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "daemon/core/model/tuning.hpp"
 #include "daemon/history/replay/replay.hpp"
 
 namespace qw {
@@ -15,8 +17,12 @@ struct ReplayedWeek {
   WallTime made;
   replay::Outcome outcome;  ///< of one set of rules
   std::vector<replay::Fired> then;
-  bool too_large = false;  ///< the replay was given up, and `outcome` is empty
+  bool too_large = false;                          ///< the replay was given up, and `outcome` is empty
+  std::optional<double> threshold = std::nullopt;  ///< that the reader tries for all targets
 };
+
+/// The threshold that the alert uses, or null.
+const ThresholdSpec* threshold_of_alert(std::string_view alert);
 
 /// The page of one alert, at `path`.
 std::string replay_page(std::string_view alert, std::string_view path, const ReplayedWeek& week);

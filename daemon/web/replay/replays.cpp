@@ -4,6 +4,8 @@
 
 #include "daemon/alerting/rules/links.hpp"
 #include "daemon/core/async/spare_memory.hpp"
+#include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/text.hpp"
 #include "daemon/history/chronicle.hpp"
 #include "daemon/history/recording/files.hpp"
 #include "daemon/web/server/site.hpp"
@@ -31,7 +33,17 @@ struct WeekReplay {
   rules::GroupSettings settings;
   replay::Tunings tunings;
   std::stop_token stop;
+  std::optional<double> threshold;
 };
+
+/// In the notation of the configuration.
+std::optional<double> parse_threshold(const ThresholdSpec& spec, std::string_view text) {
+  if (spec.is_duration) {
+    const auto time = parse_duration(text);
+    return time ? std::optional(seconds(*time)) : std::nullopt;
+  }
+  return parse_uint64(text).transform([](std::uint64_t number) { return static_cast<double>(number); });
+}
 
 Result<ReplayedWeek> play_week(const WeekReplay& job) {
   // The rest is for what every replay needs, and for the error of the estimate.
@@ -40,8 +52,12 @@ Result<ReplayedWeek> play_week(const WeekReplay& job) {
   const auto read = [&](recording::Reader& into) {
     return recording::read_directory(recording::recording_directory(job.directory), since, into);
   };
-  auto played = replay::play_alert(read, since, job.alert, job.groups, job.settings, job.tunings,
-                                   kEstimatedBytes, job.stop);
+  const auto tunings =
+      job.threshold
+          ? replay::with_threshold(job.tunings, threshold_of_alert(job.alert)->threshold, *job.threshold)
+          : job.tunings;
+  auto played = replay::play_alert(read, since, job.alert, job.groups, job.settings, tunings, kEstimatedBytes,
+                                   job.stop);
   if (!played && played.error().kind() == ErrorKind::too_large)
     return ReplayedWeek{.made = job.now, .outcome = {}, .then = {}, .too_large = true};
   if (!played) return std::unexpected(played.error());
@@ -55,8 +71,9 @@ Result<ReplayedWeek> play_week(const WeekReplay& job) {
 }
 
 Result<std::string> week_page(const WeekReplay& job) {
-  const auto week = play_week(job);
+  auto week = play_week(job);
   if (!week) return std::unexpected(week.error());
+  week->threshold = job.threshold;
   return replay_page(job.alert, rules::replay_path(job.alert), *week);
 }
 
@@ -71,8 +88,9 @@ void Replays::forget_stale(const std::vector<rules::RuleGroup>& groups, const re
   std::erase_if(pages_, [now](const auto& entry) { return entry.second.fresh_until <= now; });
 }
 
-Task<net::ServerReply> Replays::page(std::string alert, std::vector<rules::RuleGroup> groups,
-                                     rules::GroupSettings settings, replay::Tunings tunings) {
+Task<net::ServerReply> Replays::page(std::string alert, std::string threshold,
+                                     std::vector<rules::RuleGroup> groups, rules::GroupSettings settings,
+                                     replay::Tunings tunings) {
   if (parts_.directory.empty())
     co_return net::text_reply(404, "recording is disabled because --storage.path is not set\n");
   const auto known = std::ranges::any_of(groups, [&](const rules::RuleGroup& group) {
@@ -80,11 +98,19 @@ Task<net::ServerReply> Replays::page(std::string alert, std::vector<rules::RuleG
         group.rules, [&](const rules::RulePtr& rule) { return rule->alerting && rule->name == alert; });
   });
   if (!known) co_return net::text_reply(404, "no rule defines an alert with this name\n");
+  const auto* const spec = threshold_of_alert(alert);
+  const std::pair key(alert, spec != nullptr ? parse_threshold(*spec, threshold) : std::nullopt);
+  if (!threshold.empty() && !key.second) {
+    co_return net::text_reply(400, spec == nullptr ? "this alert has no threshold\n"
+                                   : spec->is_duration
+                                       ? "the threshold must be a duration, such as 90s or 5m\n"
+                                       : "the threshold must be a whole number\n");
+  }
 
   const auto held = co_await replaying_->acquire();
   if (!held) co_return net::text_reply(503, "the daemon is shutting down\n");
   forget_stale(groups, tunings);
-  if (!pages_.contains(alert)) {
+  if (!pages_.contains(key)) {
     co_await parts_.recorder.flush();
     const auto began = parts_.clock.steady();
     WeekReplay job{.directory = parts_.directory,
@@ -93,7 +119,8 @@ Task<net::ServerReply> Replays::page(std::string alert, std::vector<rules::RuleG
                    .groups = std::move(groups),
                    .settings = std::move(settings),
                    .tunings = std::move(tunings),
-                   .stop = stop_.get_token()};
+                   .stop = stop_.get_token(),
+                   .threshold = key.second};
     auto replaying = async::run(&parts_.disk,
                                 [job = std::move(job)] {
                                   auto html = week_page(job);
@@ -107,9 +134,9 @@ Task<net::ServerReply> Replays::page(std::string alert, std::vector<rules::RuleG
       co_return exporting::timeout_reply(page_html.error());
     if (!page_html) co_return net::text_reply(500, page_html.error().message() + "\n");
     const auto now = parts_.clock.steady();
-    pages_[alert] = {.html = std::move(*page_html), .fresh_until = now + (now - began) * kCacheFactor};
+    pages_[key] = {.html = std::move(*page_html), .fresh_until = now + (now - began) * kCacheFactor};
   }
-  co_return exporting::page_reply(200, pages_.at(alert).html);
+  co_return exporting::page_reply(200, pages_.at(key).html);
 }
 
 }  // namespace qw

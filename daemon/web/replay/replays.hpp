@@ -1,6 +1,7 @@
 #pragma once
 #include <map>
 #include <memory>
+#include <optional>
 #include <stop_token>
 #include <string>
 #include <vector>
@@ -26,8 +27,8 @@ class Replays {
 
   /// Aborts a running replay.
   void stop() { stop_.request_stop(); }
-  /// /replay/NAME. A replay takes seconds, so the page is cached.
-  Task<net::ServerReply> page(std::string alert, std::vector<rules::RuleGroup> groups,
+  /// /replay/NAME. A replay takes seconds, so the page is cached. `threshold` is the reader's text, or empty.
+  Task<net::ServerReply> page(std::string alert, std::string threshold, std::vector<rules::RuleGroup> groups,
                               rules::GroupSettings settings, replay::Tunings tunings);
 
  private:
@@ -40,7 +41,7 @@ class Replays {
   Parts parts_;
   std::stop_source stop_;
   std::shared_ptr<async::Slots> replaying_ = std::make_shared<async::Slots>(1);  ///< one replay at a time
-  std::map<std::string, Page> pages_;                                            ///< by alert
+  std::map<std::pair<std::string, std::optional<double>>, Page> pages_;          ///< by alert and threshold
   std::vector<std::uint64_t> fingerprints_;  ///< of the rules that the cached pages used
   replay::Tunings tunings_;                  ///< that the cached pages used
 };

@@ -65,16 +65,18 @@ std::string without_empty_sections(std::string html) {
 
 /// `attributes` has the words after the backticks (dashboards/runbooks/README.md).
 std::string block_head(std::string_view attributes) {
-  if (attributes.contains(R"(data-meta="untried)")) {
-    return R"(<div class="commands untested"><p>Untested. Check these commands before you run them.</p>)";
-  }
+  const bool is_untested = attributes.contains(R"(data-meta="untried)");
   std::string_view note;
-  if (attributes.contains(R"(data-meta="fix)")) {
+  if (is_untested) {
+    note = "Untested. Check these commands before you run them.";
+  } else if (attributes.contains(R"(data-meta="fix)")) {
     note = "These commands make changes.";
   } else if (attributes.ends_with(R"(admin")")) {
     note = "Log in as an administrator. The monitoring account may get an error or an incomplete result.";
   }
-  return fmt::format(R"(<div class="commands"><p>{}</p>)", note);
+  return fmt::format(
+      R"(<div class="commands{}"><p>{}<button type="button" aria-live="polite">Copy</button></p>)",
+      is_untested ? " untested" : "", note);
 }
 
 }  // namespace

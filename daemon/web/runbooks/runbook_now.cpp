@@ -327,7 +327,8 @@ probes::RunbookSetup runbook_setup(std::string_view page, const TargetId& target
   add_if_known("QUORUMWATCH_URL", request.url);
   std::error_code ignored;
   add_if_known("QUORUMWATCH_CONFIG", std::filesystem::absolute(request.config_file, ignored).string());
-  const auto alertmanager = variables.label("alertmanager");
+  std::string alertmanager(variables.label("alertmanager"));
+  if (alertmanager.empty()) alertmanager = request.alertmanager_url;
   if (!alertmanager.contains('@'))
     add_if_known("ALERTMANAGER_URL", alertmanager.substr(0, alertmanager.find("/api/")));
   if (target.name.empty() && subject.labels.size() == 0) return variables.take();

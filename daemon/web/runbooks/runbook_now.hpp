@@ -24,6 +24,7 @@ struct RunbookRequest {
   status::AlertViews alerts;  ///< those with the runbook's name
   store::SnapshotPtr snapshot;
   WallTime now;
+  std::string alertmanager_url = {};  ///< for the alerts that name none
 };
 
 /// Fills in what the query and the configuration determine.

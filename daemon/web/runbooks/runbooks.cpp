@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <map>
 #include <vector>
 
@@ -28,39 +29,17 @@ constexpr std::string_view kRunbookStyle = R"css(.runbook h1 { padding-bottom: .
 .runbook .commands { margin-top: .6rem; border: 1px solid var(--line); border-radius: 6px; background: var(--paper); }
 .runbook .commands > p { display: flex; gap: 1rem; align-items: baseline; margin: 0; padding: .3rem .4rem 0 .7rem;
   font-size: .875rem; color: var(--soft); }
-.runbook .commands > p:empty { display: none; }
 .runbook .commands.untested { border-color: var(--part); }
 .runbook .commands.untested > p { color: var(--part); }
 .runbook pre { margin: 0; padding: .4rem .7rem .6rem; white-space: pre-wrap; }
 .runbook button { flex: none; margin-left: auto; padding: .1rem .7rem; border: 1px solid var(--line); border-radius: 5px;
   background: var(--sheet); color: var(--link); font: inherit; cursor: pointer; }
 /* Without the script, one click selects a whole block. */
-.runbook .commands:not(.has-button) pre { -webkit-user-select: all; user-select: all; }
-)css";
-
-constexpr std::string_view kRunbookScript = R"js('use strict';
-for (const block of document.querySelectorAll('.commands')) {
-  const code = block.querySelector('code');
-  const button = document.createElement('button');
-  button.type = 'button';
-  button.textContent = 'Copy';
-  button.setAttribute('aria-live', 'polite');
-  button.addEventListener('click', async () => {
-    let copied = true;
-    try {
-      await navigator.clipboard.writeText(code.textContent);
-    } catch {
-      // Browsers have navigator.clipboard only with HTTPS and on localhost.
-      getSelection().selectAllChildren(code);
-      copied = document.execCommand('copy');
-    }
-    button.textContent = copied ? 'Copied' : 'Press Ctrl+C';
-    setTimeout(() => { button.textContent = 'Copy'; }, 3000);
-  });
-  block.firstElementChild.append(button);
-  block.classList.add('has-button');
+@media (scripting: none) {
+  .runbook button { display: none; }
+  .runbook .commands pre { -webkit-user-select: all; user-select: all; }
 }
-)js";
+)css";
 
 net::ServerReply runbook_asset(std::string_view type, std::string_view text) {
   auto reply = net::reply(200, std::string(type), std::string(text));
@@ -69,21 +48,27 @@ net::ServerReply runbook_asset(std::string_view type, std::string_view text) {
   return reply;
 }
 
-net::ServerReply page(unsigned status, std::string_view title, std::string_view body) {
+/// The script keeps a page with the state of an alert up to date.
+enum class Content : std::uint8_t { fixed, current };
+
+net::ServerReply page(unsigned status, std::string_view title, std::string_view body, WallTime now,
+                      Content content = Content::fixed) {
+  const auto from_folder = [](const std::string& url) { return status::escaped(status::from_base(url)); };
   auto reply =
       net::reply(status, "text/html; charset=utf-8",
-                 fmt::format(
-                     R"(<!DOCTYPE html>
-<html lang="en"><head><meta charset="utf-8"><title>{0}</title>
+                 fmt::format(R"(<!DOCTYPE html>
+<html lang="en"><head><meta charset="utf-8"><title>{}</title>
 <meta name="viewport" content="width=device-width, initial-scale=1"><meta name="color-scheme" content="light dark">
-<link rel="icon" href="../status.svg"><link rel="stylesheet" href="../{1}">
-<link rel="stylesheet" href="runbook.css"><script src="runbook.js" defer></script></head>
-<body><header>{3}</header>
-<main id="main"><section class="runbook">
-{2}</section></main></body></html>
+<link rel="icon" href="../status.svg"><link rel="stylesheet" href="../{}">
+<link rel="stylesheet" href="runbook.css"><script src="../{}" defer></script></head>
+<body>{}
+<main id="main"><section id="{}" class="runbook">
+{}</section></main><footer><span id="zone-note" class="soft">all times are UTC</span></footer></body></html>
 )",
-                     status::escaped(title), status::escaped(status::from_base(status::style_sheet_url())),
-                     body, status::navigation("/runbooks/")));
+                             status::escaped(title), from_folder(status::style_sheet_url()),
+                             from_folder(status::script_url()), status::page_header("/runbooks/", now),
+                             content == Content::current ? "part-runbook" : "runbook", body));
+  reply.headers.emplace_back("Cache-Control", "no-store");
   reply.headers.emplace_back("Content-Security-Policy", std::string(status::kPolicy));
   reply.headers.emplace_back("X-Content-Type-Options", "nosniff");
   return reply;
@@ -121,7 +106,7 @@ std::map<std::string_view, std::string> topics_by_alert() {
 }
 
 /// Each with the two sentences that it begins with: impact, and whether it can wait.
-net::ServerReply index() {
+net::ServerReply index(WallTime now) {
   static const auto kTopics = topics_by_alert();
   std::map<std::string_view, std::string> rows;
   for (const auto& source : runbook_sources()) {
@@ -141,10 +126,10 @@ net::ServerReply index() {
         "<tbody>\n{}</tbody></table></details>\n",
         topic, table);
   }
-  return page(200, "Runbooks", body);
+  return page(200, "Runbooks", body, now);
 }
 
-net::ServerReply not_found(std::string_view wanted) {
+net::ServerReply not_found(std::string_view wanted, WallTime now) {
   std::vector<std::string_view> names;
   for (const auto& source : runbook_sources()) names.push_back(source.name);
   const auto near = nearest(wanted, names);
@@ -157,7 +142,7 @@ net::ServerReply not_found(std::string_view wanted) {
     body.leaf("a", {{"href", *near}}, *near);
     body.text("?");
   }
-  return page(404, "No such runbook", body.str());
+  return page(404, "No such runbook", body.str(), now);
 }
 
 }  // namespace
@@ -168,7 +153,7 @@ std::string_view runbook_name(std::string_view path) {
   return path;
 }
 
-net::ServerReply runbook_reply(std::string_view path, const RunbookNow& now) {
+net::ServerReply runbook_reply(std::string_view path, const RunbookNow& now, WallTime at) {
   if (path == kFolder) {
     // Relative links need the last slash.
     auto reply = net::text_reply(308, "");
@@ -176,14 +161,13 @@ net::ServerReply runbook_reply(std::string_view path, const RunbookNow& now) {
     return reply;
   }
   path = runbook_name(path);
-  if (path.empty() || path == "README") return index();
+  if (path.empty() || path == "README") return index(at);
   if (path == "runbook.css") return runbook_asset("text/css; charset=utf-8", kRunbookStyle);
-  if (path == "runbook.js") return runbook_asset("text/javascript; charset=utf-8", kRunbookScript);
   const auto sources = runbook_sources();
   const auto found = std::ranges::find(sources, path, &RunbookSource::name);
-  if (found == sources.end()) return not_found(path);
-  if (!now || found->name == kVariables) return page(200, found->name, mark_runbook_blocks(found->html));
-  return page(200, found->name, mark_runbook_blocks(now(*found)));
+  if (found == sources.end()) return not_found(path, at);
+  if (!now || found->name == kVariables) return page(200, found->name, mark_runbook_blocks(found->html), at);
+  return page(200, found->name, mark_runbook_blocks(now(*found)), at, Content::current);
 }
 
 }  // namespace qw::exporting

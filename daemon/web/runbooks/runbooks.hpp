@@ -31,7 +31,7 @@ std::string_view runbook_name(std::string_view path);
 using RunbookNow = std::function<std::string(const RunbookSource&)>;
 
 /// "/runbooks/" (the index), "/runbooks/NAME" and, as the pages link to one another, "/runbooks/NAME.md".
-/// Also serves the style sheet and the script of these pages. 404 for others.
-net::ServerReply runbook_reply(std::string_view path, const RunbookNow& now = {});
+/// Also serves the style sheet of these pages. 404 for others. `at` is the time of the request.
+net::ServerReply runbook_reply(std::string_view path, const RunbookNow& now = {}, WallTime at = {});
 
 }  // namespace qw::exporting

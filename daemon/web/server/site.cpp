@@ -7,8 +7,10 @@
 
 #include "daemon/alerting/rules/builtin_rules.hpp"
 #include "daemon/core/base/gzip.hpp"
+#include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
+#include "daemon/history/journal/report.hpp"
 #include "daemon/web/metrics/own_samples.hpp"
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/server/auth.hpp"
@@ -142,6 +144,7 @@ struct Site::Impl {
        Sources sources_)
       : store(store_),
         self(self_),
+        workers(pool),
         sources(std::move(sources_)),
         auth(pool),
         builds(pool),
@@ -149,10 +152,12 @@ struct Site::Impl {
         live(store_, pool, sources.view, sources.machines) {}
 
   Task<ServerReply> page(Page which, ServerRequest request);
+  Task<ServerReply> some_targets(store::Snapshot wanted);
   SharedBuilds::Plan plan(Page which, bool compressed);
 
   store::Store& store;
   SelfMetrics& self;
+  async::WorkerPool& workers;
   Sources sources;
   BasicAuth auth;
   SharedBuilds builds;
@@ -202,7 +207,30 @@ Task<ServerReply> Site::metrics(ServerRequest request) {
 }
 
 Task<ServerReply> Site::targets(ServerRequest request) {
-  return impl_->page(Page::targets, std::move(request));
+  const Form form(request.query, "");
+  if (form.get("system").empty() && form.get("target").empty())
+    return impl_->page(Page::targets, std::move(request));
+  store::Snapshot wanted = *impl_->store.snapshot();
+  std::erase_if(
+      wanted.rounds, [system = form.get("system"), name = form.get("target")](const RoundPtr& round) {
+        return (!system.empty() && round->target.system != system) || !journal::is_about(round->target, name);
+      });
+  return impl_->some_targets(std::move(wanted));
+}
+
+Task<ServerReply> Site::Impl::some_targets(store::Snapshot wanted) {
+  const SystemClock clock;
+  auto write = [snapshot = std::move(wanted), wall = clock.wall(), now = clock.steady()] {
+    GzipWriter writer;
+    write_targets_json(snapshot, wall, now, [&](std::string_view piece) { writer.add(piece); });
+    return writer.finish_if_large();
+  };
+  auto writing = async::run(&workers, std::move(write), {.lane = "lists"});
+  auto body = co_await std::move(writing);
+  if (!body) co_return timeout_reply(body.error());
+  auto reply = net::json_reply(200, std::move(*body));
+  reply.unpacked_size = unpacked_size(*reply.body);
+  co_return reply;
 }
 
 Task<ServerReply> Site::Impl::page(Page which, ServerRequest request) {
@@ -261,7 +289,11 @@ Task<ServerReply> Site::target_page(ServerRequest request) {
   status::TargetQuery query{.range = std::string(form.get("range")), .raw = !form.get("raw").empty()};
   if (id) body = co_await impl_->live.target(std::move(*id), std::move(query), compressed);
   if (!body) co_return timeout_reply(body.error());
-  if (!*body) co_return net::text_reply(404, "target not found\n");
+  if (!*body) {
+    const auto path = percent_encode(request.path, "/");
+    co_return page_reply(404,
+                         status::missing_page("This daemon has no such target.", path, SystemClock().wall()));
+  }
   co_return html_reply(std::move(*body), compressed);
 }
 

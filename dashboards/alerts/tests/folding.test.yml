@@ -24,6 +24,26 @@ tests:
         eval_time: 10m30s
         exp_samples:
           - {labels: '{alertname="QuorumwatchStaleLeader",severity="warning"}', value: 1}
+  - name: a cause that is found later ends no warning, but prevents a new one
+    interval: 15s
+    input_series:
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "_x28 0+15x12"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="b",kind="redundancy",cause="link_fault",host="g",peer="h"}', values: "_x28 0+15x12"}
+      - {series: 'quorumwatch_cause_symptom_seconds{system="etcd",target="a",member="m",kind="latency",cause="link_fault",host="g",peer="h"}', values: "_x28 0+15x12"}
+      - {series: 'quorumwatch_split_brain{kind="fenced",system="etcd",target="a"}', values: "1x40"}
+      - {series: 'quorumwatch_split_brain{kind="fenced",system="etcd",target="b"}', values: "0x30 1x10"}
+      - {series: 'quorumwatch_service_duration_seconds{system="etcd",target="a",member="m",operation="read"}', values: "1x40"}
+      - {series: 'quorumwatch_election_timeout_margin_ratio{system="etcd",target="a",member="m",method="peer_probe"}', values: "0.5x40"}
+      - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="a",member="n",peer="m",source="peer_probe"}', values: "0.2x40"}
+      - {series: 'quorumwatch_member_rtt_baseline_seconds{system="etcd",target="a",member="n",peer="m",source="peer_probe"}', values: "0.001x40"}
+    promql_expr_test:
+      - expr: count by (alertname, target) (ALERTS)
+        eval_time: 9m
+        exp_samples:
+          - {labels: '{alertname="QuorumwatchStaleLeader",target="a"}', value: 1}
+          - {labels: '{alertname="QuorumwatchServiceSlow",target="a"}', value: 1}
+          - {labels: '{alertname="QuorumwatchElectionMarginLow",target="a"}', value: 1}
+          - {labels: '{alertname="QuorumwatchRoundTripSlow",target="a"}', value: 1}
   - name: a warning fires 5 minutes late if its cause raises no alert
     interval: 15s
     input_series:

@@ -4,7 +4,7 @@
   const kSilence = 25000, kPoll = 5000;
   const live = document.body.dataset.live;
   const connection = document.getElementById('connection');
-  let heard = Date.now(), polling = 0;
+  let heard = Date.now(), polling = false;
 
   const say = (text, stale) => {
     if (connection.textContent !== text) connection.textContent = text;
@@ -55,38 +55,48 @@
   });
   showZone();
 
-  // How to find the element that has the focus in the new tree.
-  const keyOf = (root) => {
-    const at = document.activeElement;
-    if (!at || !root.contains(at)) return null;
-    const same = [...root.querySelectorAll(at.tagName)];
-    return { id: at.id, tag: at.tagName, href: at.getAttribute('href'), index: same.indexOf(at) };
+  // Changes only the characters that differ, so that a selection in the rest of the text survives.
+  const patchText = (now, next) => {
+    const [old, text] = [now.data, next.data], shorter = Math.min(old.length, text.length);
+    let start = 0, end = 0;
+    while (start < shorter && old[start] === text[start]) ++start;
+    while (end < shorter - start && old.at(-1 - end) === text.at(-1 - end)) ++end;
+    if (old !== text) now.replaceData(start, old.length - start - end, text.slice(start, text.length - end));
   };
-  const refocus = (root, key) => {
-    const same = [...root.querySelectorAll(key.tag)];
-    const found = (key.id && document.getElementById(key.id)) ||
-      same.find((one) => key.href && one.getAttribute('href') === key.href) || same[key.index];
-    if (found) found.focus({ preventScroll: true });
+  // A node that stays in the page keeps its focus, its selection and its scroll position.
+  const patch = (now, next) => {
+    if (now.nodeType !== Node.ELEMENT_NODE) return patchText(now, next);
+    for (const name of new Set([...now.getAttributeNames(), ...next.getAttributeNames()])) {
+      // The reader decides which sections are open.
+      if (name === 'open' || now.getAttribute(name) === next.getAttribute(name)) continue;
+      if (next.hasAttribute(name)) now.setAttribute(name, next.getAttribute(name)); else now.removeAttribute(name);
+    }
+    patchChildren(now, next);
   };
-
-  // A region that is read out stays the same element, and is touched only when it says something new.
-  const keepStatus = (from, to) => {
-    const old = from.querySelector('[role=status]'), next = to.querySelector('[role=status]');
-    if (!old || !next) return;
-    if (old.textContent !== next.textContent) old.replaceChildren(...next.childNodes);
-    next.replaceWith(old);
+  // Recognises a child after others were inserted or removed before it.
+  const keyOf = (node) => node.nodeName + (node.id || node.querySelector?.('[href], [datetime]')?.cloneNode().outerHTML || '');
+  const patchChildren = (now, next) => {
+    const old = [...now.childNodes], unused = Map.groupBy(old.keys(), (index) => keyOf(old[index]));
+    let done = 0;
+    for (const child of [...next.childNodes]) {
+      const candidates = unused.get(keyOf(child)) ?? [];
+      while (candidates[0] < done) candidates.shift();
+      if (candidates.length === 0) {
+        now.insertBefore(child, old[done] ?? null);
+        continue;
+      }
+      while (done < candidates[0]) old[done++].remove();
+      patch(old[done++], child);
+    }
+    while (done < old.length) old[done++].remove();
   };
   const swap = (next) => {
     const now = next && document.getElementById(next.id);
     if (!now) return;
     showTimes(next);
-    if (now.innerHTML === next.innerHTML) return;
-    const key = keyOf(now);
     const open = [...now.querySelectorAll('details[open][id]')].map((one) => one.id);
-    keepStatus(now, next);
-    now.replaceChildren(...next.childNodes);
+    patch(now, next);
     for (const id of open) document.getElementById(id)?.setAttribute('open', '');
-    if (key) refocus(now, key);
   };
   const parse = (html) => new DOMParser().parseFromString(html, 'text/html');
   const setTime = (iso) => {
@@ -95,21 +105,26 @@
     time.textContent = stamp(iso).slice(11);
   };
 
-  const poll = async () => {
-    try {
-      const reply = await fetch(location.pathname + location.search, { cache: 'no-store' });
-      if (reply.ok) {
-        const page = parse(await reply.text());
-        for (const part of page.querySelectorAll('[id^=part-]')) swap(part);
-        setTime(page.getElementById('as-of').dateTime);
-        news(live ? '' : 'live');
-      } else if (reply.status === 401) {
-        location.reload();
-        return;
-      }
-    } catch { /* the next one may succeed; meanwhile watch() says how old this is */ }
-    polling = setTimeout(poll, kPoll);
+  const refresh = async () => {
+    const reply = await fetch(location.pathname + location.search, { cache: 'no-store', signal: AbortSignal.timeout(kSilence) });
+    if (reply.status === 401) return location.reload();
+    // The daemon's own page for something that no longer exists is an update too. A proxy's error page is not.
+    const page = parse(await reply.text()), time = page.getElementById('as-of');
+    if (!time) return;
+    setTime(time.dateTime);
+    swap(page.getElementById('main'));
+    document.title = page.title;
+    news(live ? '' : 'live');
   };
+  const poll = () => {
+    polling = true;
+    setTimeout(async () => {
+      // After a failure, watch() says how old the page is.
+      if (!document.hidden) await refresh().catch(() => {});
+      poll();
+    }, kPoll);
+  };
+  document.addEventListener('visibilitychange', () => { if (polling && !document.hidden) refresh().catch(() => {}); });
 
   const listen = () => {
     const events = new EventSource(live);
@@ -138,8 +153,8 @@
   unfold();
 
   addEventListener('click', async ({ target: button }) => {
-    if (!button.matches?.('.copyable button')) return;
-    const commands = button.previousElementSibling;
+    if (!button.matches?.('.copyable button, .commands button')) return;
+    const commands = button.closest('div').querySelector('pre');
     let copied = true;
     try {
       await navigator.clipboard.writeText(commands.textContent);
@@ -150,6 +165,14 @@
     }
     button.textContent = copied ? 'Copied' : 'Press Ctrl+C';
   });
+
+  addEventListener('keydown', ({ key }) => {
+    if (key === 'Escape') for (const popup of document.querySelectorAll('.signals details[open]')) popup.open = false;
+  });
+
+  // A search stays within the chosen team.
+  const team = new URLSearchParams(location.search).get('team');
+  if (team) document.querySelector('header form').append(Object.assign(document.createElement('input'), { type: 'hidden', name: 'team', value: team }));
 
   // A plot lists its runs as "SLOTS:TEXT|...", and the period that it covers in seconds since 1970.
   const valueAt = (plot, x) => {
@@ -177,5 +200,5 @@
   if (!document.querySelector('[id^=part-]')) return;
   if (!live) say('live', false);
   setInterval(watch, 1000);
-  if (live && window.EventSource) listen(); else polling = setTimeout(poll, kPoll);
+  if (live && window.EventSource) listen(); else poll();
 })();

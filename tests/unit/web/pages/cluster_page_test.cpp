@@ -298,6 +298,35 @@ TEST(ListPages, FilterByTextAndTeamAndStaySmall) {
               HasSubstr("Nothing matches."));
 }
 
+TEST(ListPages, AWaitingAlertIsListedWithItsReasonAndFoundBySearch) {
+  auto view = view_with({RoundBuilder("redis", "cache").add(kUp, 1, {{"member", "db-1:1"}}).build()});
+  view.alerts.any_rules = true;
+  view.alerts.built_in = {"QuorumwatchQuorumLost", "QuorumwatchReplicationLag"};
+  view.alerts.unsent.push_back({.name = "QuorumwatchReplicationLag",
+                                .severity = journal::Severity::warning,
+                                .target = {.system = "redis", .name = "cache"},
+                                .team = "",
+                                .since = kNoon,
+                                .text = "db-1:1 is 41 seconds behind.",
+                                .reason = "waiting: it has lasted 41 of 60 s"});
+  view.alerts.all_unsent = 1;
+  const auto found = [&view](const ListQuery& query) { return read_markup(list_page(view, query)).text; };
+  EXPECT_THAT(found({.list = List::alerts}), AllOf(HasSubstr("41 of 60 s"), Not(HasSubstr("No alerts"))));
+  EXPECT_THAT(found({.list = List::search, .text = "redis/cache"}),
+              ContainsRegex("Clusters.*Waiting or folded"));
+  EXPECT_THAT(found({.list = List::search, .text = "quorumlost"}), HasSubstr("QuorumwatchQuorumLost"));
+  EXPECT_THAT(found({.list = List::alerts, .text = "etcd"}),
+              AllOf(HasSubstr("Nothing matches."), Not(HasSubstr("No alerts"))));
+  EXPECT_THAT(text_in(view, "part-wrong"), HasSubstr("1 alert waiting or folded."));
+}
+
+TEST(Overview, ACauseOnOtherDaemonsPathsHasNoGreenCheckMark) {
+  auto view = view_with({RoundBuilder("redis", "cache").add(kUp, 1, {{"member", "db-1:1"}}).build()});
+  EXPECT_THAT(text_in(view, "part-wrong"), HasSubstr("✓"));
+  view.causes.emplace_back().summary = "The network loses packets.";
+  EXPECT_THAT(text_in(view, "part-wrong"), AllOf(HasSubstr("loses packets"), Not(HasSubstr("✓"))));
+}
+
 TEST(ListPages, AHostHasItsOwnAnswerAndACompleteCommand) {
   const StopPredictor predict = [](const std::string& host) {
     return StopPrediction{.answer = host == "db-10" ? StopAnswer::yes : StopAnswer::no,

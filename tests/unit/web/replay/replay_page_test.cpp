@@ -47,6 +47,20 @@ TEST(ReplayPage, ShowsHowOftenAndHowLongAndWhatWasRaised) {
   EXPECT_TRUE(appear_in_order(page, "member=y", "member=x"));
 }
 
+TEST(ReplayPage, ATriedThresholdReplacesThoseOfTargetsAndConsumers) {
+  auto own = std::make_shared<Tuning>();
+  own->thresholds[Threshold::consumer_lag] = 60;
+  own->thresholds[Threshold::replication_lag] = 7;
+  own->consumers.emplace_back().thresholds[Threshold::consumer_lag] = 5;
+  const TargetId listed{.system = "kafka", .name = "events"};
+  const auto which = threshold_of_alert("QuorumwatchConsumerLagging")->threshold;
+  const auto tried = replay::with_threshold({.by_target = {{listed, own}}, .others = nullptr}, which, 900);
+  EXPECT_EQ(tried.of(listed)->thresholds_of("billing", "orders").effective(which), 900);
+  EXPECT_EQ(threshold_of(tried.of(listed).get(), Threshold::replication_lag), 7);
+  EXPECT_EQ(threshold_of(tried.of({}).get(), which), 900);
+  EXPECT_EQ(threshold_of(own.get(), which), 60);
+}
+
 TEST(ReplayPage, WhatWasNotRecordedIsNotNeverFired) {
   EXPECT_THAT(replay_page("Lag", "/replay/Lag", week({}, {})), HasSubstr("would not have fired since"));
   ReplayedWeek empty;

@@ -63,7 +63,7 @@ TEST(Runbooks, APageIsServedWithItsTablesAndWithoutInlineScript) {
     EXPECT_EQ(reply.status, 200U);
     EXPECT_EQ(reply.content_type, "text/html; charset=utf-8");
     EXPECT_THAT(*reply.body, HasSubstr("<h1>" + name + "</h1>"));
-    EXPECT_THAT(*reply.body, HasSubstr("<script src=\"runbook.js\" defer></script>"));
+    EXPECT_THAT(*reply.body, HasSubstr("<script src=\"../status.js"));
     EXPECT_EQ(reply.body->find("<script"), reply.body->rfind("<script"));
     EXPECT_THAT(reply.headers,
                 testing::Contains(testing::Pair("Content-Security-Policy",
@@ -114,17 +114,17 @@ TEST(Runbooks, OtherSystemsAreLeftOut) {
 
 TEST(Runbooks, BlocksAreLabelledAndTheFirstStepIsHighlighted) {
   const auto reply = runbook_reply("/runbooks/QuorumwatchSplitBrain");
+  const std::string button = R"(<button type="button" aria-live="polite">Copy</button>)";
   EXPECT_THAT(*reply.body, HasSubstr("</h1>\n<p class=\"first-step\"><strong>First step:"));
-  EXPECT_THAT(*reply.body, HasSubstr("<div class=\"commands\"><p></p><pre><code>curl "));
+  EXPECT_THAT(*reply.body, HasSubstr("<div class=\"commands\"><p>" + button + "</p><pre><code>curl "));
   EXPECT_THAT(*runbook_reply("/runbooks/QuorumwatchConfigNotLoaded").body,
-              HasSubstr("make changes.</p><pre><code>quorumwatch check"));
-  EXPECT_THAT(*reply.body,
-              HasSubstr("<p>Untested. Check these commands before you run them.</p><pre><code>nats "));
+              HasSubstr("make changes." + button + "</p><pre><code>quorumwatch check"));
+  EXPECT_THAT(*reply.body, HasSubstr("<p>Untested. Check these commands before you run them." + button +
+                                     "</p><pre><code>nats "));
   for (const auto& source : runbook_sources()) {
     const auto served = runbook_reply("/runbooks/" + std::string(source.name));
     EXPECT_THAT(*served.body, Not(HasSubstr("language-sh"))) << source.name;
   }
-  EXPECT_EQ(runbook_reply("/runbooks/runbook.js").content_type, "text/javascript; charset=utf-8");
 }
 
 TEST(Runbooks, TheListOfVariablesIsNotAdaptedToAnAlert) {

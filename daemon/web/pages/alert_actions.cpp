@@ -1,0 +1,47 @@
+#include "daemon/web/pages/alert_actions.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+
+#include "daemon/core/base/percent.hpp"
+#include "daemon/web/pages/problem_lines.hpp"
+#include "daemon/web/pages/words.hpp"
+
+namespace qw::status {
+namespace {
+
+/// The same silence as in deploy/quorumwatch.tmpl: it covers all daemons' copies of the alert, but no worse
+/// harm.
+std::string silence_url(std::string_view alertmanager, const AlertView& alert) {
+  constexpr std::array<std::string_view, 6> kOmitted{"daemon",     "node",   "pod",
+                                                     "prometheus", "sender", "worsened"};
+  auto filter = fmt::format("alertname={:?},severity={:?},worsened={:?}", alert.name,
+                            journal::name(alert.severity), alert.worsened);
+  if (!alert.target.name.empty())
+    filter += fmt::format(",system={:?},target={:?}", alert.target.system, alert.target.name);
+  for (const auto& [name, value] : alert.labels) {
+    if (!std::ranges::contains(kOmitted, name)) filter += fmt::format(",{}={:?}", name, value);
+  }
+  if (alertmanager.ends_with('/')) alertmanager.remove_suffix(1);
+  return fmt::format("{}/#/silences/new?filter={}", alertmanager, percent_encode("{" + filter + "}"));
+}
+
+}  // namespace
+
+void write_alert_actions(Html& html, const AlertView& alert, const View& view) {
+  write_alert_line(html, alert, /*alone=*/false, view.wall);
+  if (!view.delivery_note.empty()) html.leaf("p", {{"class", "notice"}}, view.delivery_note);
+  const auto list = html.in("ul", {{"class", "links actions"}});
+  const auto add = [&html](std::string_view url, std::string_view text) {
+    if (!is_web_link(url)) return;
+    const auto item = html.in("li");
+    html.leaf("a", {{"href", url}, {"rel", "noreferrer"}}, text);
+  };
+  add(alert.runbook_url, "Open the runbook");
+  if (!view.alertmanager_url.empty() && alert.suppression == rules::Suppression::none)
+    add(silence_url(view.alertmanager_url, alert), "Silence this alert");
+}
+
+}  // namespace qw::status
