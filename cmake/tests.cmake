@@ -4,6 +4,8 @@
 # Test code itself is not what is fast or slow, and optimising it is half of a release build.
 add_library(qw_test_flags INTERFACE)
 target_compile_options(qw_test_flags INTERFACE -O0 -U_FORTIFY_SOURCE)
+# GCC reports the `else` inside the macros of GoogleTest.
+target_compile_options(qw_test_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-dangling-else>)
 # Shortens the randomised tests (tests/support/cpp/sanitized.hpp).
 target_compile_definitions(qw_test_flags INTERFACE $<$<CONFIG:Debug>:QW_SLOW_BUILD>)
 
