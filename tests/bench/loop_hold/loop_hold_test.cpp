@@ -63,7 +63,9 @@ TEST(LoopHold, AScrapeOfAHundredThousandSeriesLeavesTheLoopToTheProbes) {
   EXPECT_GT(plain, 10'000'000U);
   EXPECT_GT(packed, 500'000U);
   RecordProperty("longest_us", static_cast<int>(longest / 1us));
-  if (test::kOptimised) EXPECT_LT(longest, 5ms * test::slowness());
+  if (test::kOptimised) {
+    EXPECT_LT(longest, 5ms * test::slowness());
+  }
 }
 
 }  // namespace
