@@ -158,6 +158,8 @@ def _start_keeper(folder, options):
         _detach(os.path.join(folder, "keeper.log"), writing)
         try:
             keeper.run(lab_id, folder, options, writing)
+        except Exception:
+            sys.excepthook(*sys.exc_info())
         finally:
             os._exit(0)
     os.close(writing)

@@ -1,5 +1,6 @@
 """The process that owns a lab: parent of its servers, the only one that changes its network; serves the command line's
 requests one at a time on a Unix socket. Its servers die with it, and it dies with its owner, if it was given one."""
+import ctypes
 import json
 import os
 import select
@@ -31,7 +32,10 @@ class Keeper:
         self.ending = False
         self._started_now = []
         self._temporary = temporary
-        self._owner = os.pidfd_open(owner) if owner else None
+        # Some builds of Python lack os.pidfd_open.
+        self._owner = ctypes.CDLL(None).pidfd_open(owner, 0) if owner else None
+        if self._owner == -1:
+            raise LabError(f"the owner, process {owner}, does not exist")
 
     # What a system's starter may use.
 
