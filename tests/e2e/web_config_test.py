@@ -13,20 +13,15 @@ import tempfile
 import unittest
 import urllib.error
 import urllib.request
-import warnings
 
+from bcrypt import gensalt, hashpw
 from support.paths import DAEMON
 from support.ports import free_port
 from support.waiting import until
 
-with warnings.catch_warnings():
-    warnings.simplefilter("ignore", DeprecationWarning)
-    import crypt
-
-
 
 def bcrypt(password):
-    return crypt.crypt(password, crypt.mksalt(crypt.METHOD_BLOWFISH, rounds=16))
+    return hashpw(password.encode(), gensalt(rounds=4)).decode()
 
 
 class WebConfig(unittest.TestCase):

@@ -138,7 +138,7 @@ COMMANDS = [
     (r"tests/run (changed|etcd|fast|full|threads|deep)\b", ByHand("this is what runs the tests")),
     (r"tests/fresh$", ByHand("half an hour, in a tree that it makes; it runs tests/run itself")),
     (r"deploy/build-package$", Elsewhere("tests/fresh", "deploy/build-package | tee")),
-    (r"tests/lint/tidy build/release", Elsewhere("tests/run", "tests/lint/tidy build/release")),
+    (r"tests/lint/tidy build/asan", Elsewhere("tests/run", "tests/lint/tidy build/asan")),
     (r"ctest .*", Instead("ctest", [(r"^ctest", "ctest -N")])),
     (r"lab=tests/support/lab/lab$", Run()),
     (r"\$lab --dir /tmp/\w+ (up|show|cut|heal|down)\b", Run()),
