@@ -67,7 +67,8 @@ class LivePages(unittest.TestCase):
         self.expect(alert, "No alerts are pending or firing")
         self.expect(search, "healthy")
         self.expect(runbook, "this alert is not active")
-        self.assertIn(f"ALERTMANAGER_URL='{self.alertmanager}'", self.daemon.page("/runbooks/QuorumwatchPacketLoss"))
+        variables = self.daemon.page("/runbooks/QuorumwatchNotificationsFail")
+        self.assertIn(f"ALERTMANAGER_URL='{self.alertmanager}'", variables)
 
         self.redis.stop()
         self.expect(alert, "Waiting: it has lasted", "#alerts")
