@@ -292,6 +292,13 @@ void find_lost_data(Survey& survey) {
           "copy, if one was made.",
           survey.with_host(label(side, "member")));
   }
+  for (const auto* sample : survey.select(metric::kDiscardedWrites, is_positive)) {
+    const auto text =
+        fmt::format("{} {}.", survey.with_host(label(sample, "member")), label(sample, "reason"));
+    survey.add(ProblemCode::diverged_writes, sample, text, {"member", "reason"}).first_step =
+        "Find out which writes are missing, and repeat them from the application or from a copy of the "
+        "member's data.";
+  }
   for (const auto* sample : survey.select(metric::kClusterReset, is_positive)) {
     const std::string change = label(sample, "reason") == "identity"
                                    ? "the members report a different cluster identity than before."

@@ -82,6 +82,7 @@ std::string describe_election_timeout(const Round& round) {
 }
 
 std::string describe_unverified_writes(const Facts& facts) {
+  if (facts.traits.observes_writes) return {};
   const auto reason = why_unverified(facts, Operation::write);
   return reason.empty() ? "" : fmt::format("Writes are not verified: {}.", reason);
 }

@@ -23,7 +23,7 @@ struct BlindSpot {
 
   std::string_view id() const;     ///< for the API: "unlisted_replicas"
   std::string_view title() const;  ///< in lower case: "unlisted replica"
-  /// Most targets have it, because the write check is off by default.
+  /// Many targets have it, because the write check is off by default.
   bool is_usual() const { return kind == Kind::unverified_writes; }
 };
 

@@ -386,6 +386,9 @@ struct Traits {
   /// The members that respond list every queue and consumer group, unless a gap says otherwise. If false, the
   /// listing is complete only while all members respond.
   bool lists_all_consumers = false;
+  /// The probe has read the evidence with which the servers show writes that fail or hang, so the lack of a
+  /// write check is no blind spot.
+  bool observes_writes = false;
 };
 
 /// All that one look at a target found out.
@@ -439,6 +442,8 @@ struct Facts {
   std::vector<Headroom> headroom = {};
   std::vector<MemberRoundTrip> member_round_trips = {};
   std::vector<TopicSize> topic_sizes = {};
+  std::vector<WriteCounts> write_counts = {};
+  std::vector<DiscardedWrites> discarded_writes = {};
 
   /// Appends what `other` found out; the traits stay.
   void append(Facts&& other);
@@ -454,7 +459,8 @@ inline constexpr auto kFactLists = std::make_tuple(
     &Facts::name_answers, &Facts::backends, &Facts::shard_replicas, &Facts::responded, &Facts::peer_traffic,
     &Facts::service, &Facts::pending_work, &Facts::processes, &Facts::histories, &Facts::replaced_histories,
     &Facts::applied_states, &Facts::observations, &Facts::requirements, &Facts::risky_settings,
-    &Facts::headroom, &Facts::member_round_trips, &Facts::topic_sizes);
+    &Facts::headroom, &Facts::member_round_trips, &Facts::topic_sizes, &Facts::write_counts,
+    &Facts::discarded_writes);
 
 /// The position of a list in kFactLists: `fact_list_index(&Facts::warnings)`.
 template <class Fact>

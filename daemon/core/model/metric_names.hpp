@@ -65,6 +65,7 @@ inline constexpr std::string_view kConsumerRetentionSeconds = "quorumwatch_consu
 inline constexpr std::string_view kConsumerStatus = "quorumwatch_consumer_status";
 inline constexpr std::string_view kConsumerUnacknowledgedMessages =
     "quorumwatch_consumer_unacknowledged_messages";
+inline constexpr std::string_view kDiscardedWrites = "quorumwatch_discarded_writes";
 inline constexpr std::string_view kDnsBehindSeconds = "quorumwatch_dns_behind_seconds";
 inline constexpr std::string_view kDnsNameMissing = "quorumwatch_dns_name_missing";
 inline constexpr std::string_view kDnsStaleAnswersTotal = "quorumwatch_dns_stale_answers_total";

@@ -10,7 +10,7 @@ namespace qw {
 
 struct Facts;
 
-/// The size of each list of a Facts, in the order of kFactLists. It has room for lists to come.
+/// The size of each list of a Facts, in the order of kFactLists.
 using FactCounts = std::array<std::size_t, 40>;
 
 /// The facts of a round, held by value behind a pointer, so that code that reads only a round's samples is

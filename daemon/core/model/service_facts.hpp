@@ -42,6 +42,10 @@ struct ServiceResult {
   /// The daemon's new connections do not reach the server. The cause, such as a firewall, may spare local
   /// clients.
   bool blocked = false;
+  /// The member serves its other clients, as beside one full queue. This warns, and is never an outage.
+  bool limited = false;
+  /// Routine work causes this state for a short time, so it is an outage only after a minute.
+  bool may_be_routine = false;
 };
 
 /// Requests that wait inside a server. They are stalled if `progress` stands still.
@@ -55,6 +59,32 @@ struct PendingWork {
   std::uint64_t waiting = 0;
   std::string progress = {};  ///< changes whenever any such request completes
   bool on_disk = false;       ///< the requests wait for the member's own disk
+  /// `waiting` counts clients that routine work, such as a backup's lock, can hold up too. They are an outage
+  /// only after several have waited for a minute. Do not count clients that wait for a row lock.
+  bool may_be_routine = false;
+  bool limited = false;  ///< as in ServiceResult
+};
+
+/// Running totals of the writes that a server has refused because of its own state, and of those that it has
+/// completed. Errors of the application do not count. Report it whenever the totals were read.
+struct WriteCounts {
+  std::string member;
+  RequestTimes asked = {};
+  bool essential = false;  ///< as in ServiceResult
+  /// A fixed phrase, never a name: "indexing pressure rejects writes".
+  std::string what = {};
+  std::uint64_t refused = 0;
+  /// In any unit. Unless it is known to stand still, the refusals are limited (see ServiceResult).
+  std::optional<std::uint64_t> completed = std::nullopt;
+};
+
+/// A member has discarded writes that it had acknowledged, as in a rollback.
+struct DiscardedWrites {
+  std::string member;
+  std::string scope = {};
+  Nanoseconds ago{};
+  /// A fixed phrase that follows the member's name: "rolled back writes that it had acknowledged".
+  std::string what = {};
 };
 
 /// The running server process of a member. Either field is enough to count restarts.

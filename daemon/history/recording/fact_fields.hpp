@@ -140,7 +140,9 @@ inline constexpr std::array<std::string_view, std::tuple_size_v<decltype(kFactLi
     "risky_setting",
     "headroom",
     "member_trip",
-    "topic_size"};
+    "topic_size",
+    "write_counts",
+    "discarded"};
 
 // `io(NAME, FIELD, DEFAULT)`; a field that has its default is not written. A list element begins with a field
 // that is never missing.
@@ -213,6 +215,7 @@ void fields(auto& io, Is<Traits> auto& x) {
   io("external_failover_time", x.external_failover_time);
   io("managed_service", x.managed_service);
   io("lists_all_consumers", x.lists_all_consumers);
+  io("observes_writes", x.observes_writes);
 }
 
 void fields(auto& io, Is<LeadershipClaim> auto& x) {
@@ -687,6 +690,8 @@ void fields(auto& io, Is<ServiceResult> auto& x) {
   io("disk", x.disk);
   io("partial", x.partial);
   io("blocked", x.blocked);
+  io("limited", x.limited);
+  io("may_be_routine", x.may_be_routine);
 }
 
 void fields(auto& io, Is<PendingWork> auto& x) {
@@ -698,6 +703,24 @@ void fields(auto& io, Is<PendingWork> auto& x) {
   io("waiting", x.waiting);
   io.text("progress", x.progress, Text::other);
   io("on_disk", x.on_disk);
+  io("may_be_routine", x.may_be_routine);
+  io("limited", x.limited);
+}
+
+void fields(auto& io, Is<WriteCounts> auto& x) {
+  io.text("member", x.member, Text::member);
+  io("asked", x.asked);
+  io("essential", x.essential);
+  io.text("what", x.what, Text::other);
+  io("refused", x.refused);
+  io("completed", x.completed);
+}
+
+void fields(auto& io, Is<DiscardedWrites> auto& x) {
+  io.text("member", x.member, Text::member);
+  io.text("scope", x.scope, Text::scope);
+  io("ago", x.ago);
+  io.text("what", x.what, Text::other);
 }
 
 void fields(auto& io, Is<MemberProcess> auto& x) {

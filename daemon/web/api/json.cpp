@@ -46,7 +46,7 @@ constexpr std::array kFactKeys{
     "lock_claims", "backlogs", "views", "writers", "names", "name_answers", "backends", "shard_replicas",
     "responded", "peer_traffic", "service", "pending_work", "processes", "histories", "replaced_histories",
     "applied_states", "observations", "requirements", "risky_settings", "headroom", "member_round_trips",
-    "topic_sizes"};
+    "topic_sizes", "write_counts", "discarded_writes"};
 // clang-format on
 static_assert(kFactKeys.size() == recording::kFactWords.size());
 

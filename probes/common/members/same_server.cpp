@@ -109,6 +109,8 @@ void SameServer::join(Facts& facts) const {
   rename(facts.clock_states, names);
   rename(facts.service, names);
   rename(facts.pending_work, names);
+  rename(facts.write_counts, names);
+  rename(facts.discarded_writes, names);
   rename(facts.processes, names);
   rename(facts.histories, names);
   rename(facts.applied_states, names);

@@ -28,6 +28,12 @@ void Resets::observe(const Facts& facts) {
     if (!replaced.scope.empty()) reading.labels.emplace_back("scope", replaced.scope);
     readings_.push_back(std::move(reading));
   }
+  for (const auto& discarded : facts.discarded_writes) {
+    if (discarded.ago >= kDiscardReportedFor) continue;
+    Reading reading{&kDiscardedWrites, {{"member", discarded.member}, {"reason", discarded.what}}, 1};
+    if (!discarded.scope.empty()) reading.labels.emplace_back("scope", discarded.scope);
+    readings_.push_back(std::move(reading));
+  }
 }
 
 }  // namespace qw::signals

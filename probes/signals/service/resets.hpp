@@ -14,11 +14,13 @@ bool continues(const DataHistory& history, std::string_view identity, std::optio
 /// Whether `history` has the data of one with another identity, which had reached this position.
 bool is_restored(const DataHistory& history, std::optional<std::uint64_t> position);
 
-/// Reports clusters that have come back without their data.
+/// Reports clusters that have come back without their data, and members that have discarded a part of it.
 class Resets {
  public:
   /// How long a reset is reported.
   static constexpr Nanoseconds kReportedFor = std::chrono::minutes(30);
+  /// The period of QuorumwatchDivergedWrites. A probe reports DiscardedWrites for at least this long.
+  static constexpr Nanoseconds kDiscardReportedFor = std::chrono::minutes(15);
 
   /// The first poll of a round.
   void observe(const Facts& facts);

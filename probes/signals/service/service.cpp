@@ -20,6 +20,8 @@ namespace {
 constexpr Nanoseconds kOutageLimit = std::chrono::seconds(8);
 /// A stall is inferred from counters, so it needs more time than a failed request.
 constexpr Nanoseconds kStallLimit = std::chrono::seconds(20);
+/// Longer than the lock of a backup, or the pause of a planned failover.
+constexpr Nanoseconds kRoutineLimit = std::chrono::minutes(1);
 /// What a failure adds to its duration after rounds without evidence. A restart is then no outage, but a
 /// server that alternates between crashing and refusing is.
 constexpr Nanoseconds kCreditAfterGap = std::chrono::seconds(3);
@@ -98,6 +100,7 @@ std::optional<ServiceResult> Service::find_total_outage(const Facts& facts) {
 
 void Service::observe(const Facts& facts) {
   readings_.clear();
+  limited_.clear();
   const auto stalled = stalls_.observe(facts);
   for (auto& [key, state] : states_) {
     if (!state.failure) continue;
@@ -121,6 +124,8 @@ void Service::observe(const Facts& facts) {
   }
   for (const auto& result : stalled)
     add_failure(result, kStallLimit + failover_allowance(result, facts.traits), kByStall);
+  for (const auto& result : refusals_.observe(facts))
+    add_failure(result, kStallLimit + failover_allowance(result, facts.traits), kByStall);
 
   for (const auto& result : facts.service) {
     if (result.outcome != ServiceOutcome::succeeded || states_.size() >= kMaxServiceStates) continue;
@@ -137,10 +142,16 @@ void Service::observe(const Facts& facts) {
   for (const auto& trip : facts.round_trips) now = std::max(now, trip.asked.received);
   forget(facts, now);
   for (const auto operation : {Operation::read, Operation::write}) judge(operation, facts);
+  report_limited();
 }
 
 void Service::add_failure(const ServiceResult& result, Nanoseconds limit, int rank) {
   const Key key(result.operation, result.member);
+  if (result.limited) {
+    if (limited_.size() < kMaxServiceStates) limited_.try_emplace(key, sanitize(result.reason, 300));
+    return;
+  }
+  if (result.may_be_routine) limit = std::max(limit, kRoutineLimit);
   if (states_.size() >= kMaxServiceStates && !states_.contains(key)) return;
   auto& state = states_[key];
   state.success.reset();
@@ -205,6 +216,23 @@ void Service::forget(const Facts& facts, SteadyTime now) {
   }
 }
 
+void Service::add_failure_readings(const Key& key, const std::string& reason) {
+  const auto& [operation, member] = key;
+  std::vector<std::pair<std::string, std::string>> labels{{"operation", name_of(operation)}};
+  if (!member.empty()) labels.emplace(labels.begin(), "member", member);
+  readings_.push_back({&kServiceUp, labels, 0, reason});
+  labels.emplace_back("reason", reason);
+  readings_.push_back({&kServiceFailure, std::move(labels), 1});
+}
+
+void Service::report_limited() {
+  for (const auto& [key, reason] : limited_) {
+    const auto state = states_.find(key);
+    const bool has_worse = state != states_.end() && state->second.failure && state->second.failure->current;
+    if (!has_worse) add_failure_readings(key, reason);
+  }
+}
+
 void Service::judge(Operation operation, const Facts& facts) {
   std::vector<std::pair<std::string_view, const Failure*>> failing;
   bool any_succeeds = false;
@@ -217,11 +245,7 @@ void Service::judge(Operation operation, const Facts& facts) {
 
   const auto name = name_of(operation);
   for (const auto& [member, failure] : failing) {
-    std::vector<std::pair<std::string, std::string>> labels{{"operation", name}};
-    if (!member.empty()) labels.emplace(labels.begin(), "member", member);
-    readings_.push_back({&kServiceUp, labels, 0, failure->reason});
-    labels.emplace_back("reason", failure->reason);
-    readings_.push_back({&kServiceFailure, std::move(labels), 1});
+    add_failure_readings({operation, std::string(member)}, failure->reason);
     if (failure->disk == DiskFault::none || member.empty()) continue;
     Reading fault{&kMemberDiskFault,
                   {{"kind", std::string(kDiskFaultNames.at(std::to_underlying(failure->disk)))},
@@ -284,7 +308,7 @@ void Service::report(Samples& out) const {
     if (!state.success) continue;
     const Samples::Label both[] = {{"member", key.second}, {"operation", operation}};
     const auto labels = std::span(both).subspan(key.second.empty() ? 1 : 0);
-    out.add(kServiceUp, 1, labels);
+    if (!limited_.contains(key)) out.add(kServiceUp, 1, labels);
     out.add(kServiceDuration, seconds(state.success->received - state.success->sent), labels);
   }
 }

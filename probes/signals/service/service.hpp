@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "daemon/core/model/facts.hpp"
+#include "probes/signals/service/refusals.hpp"
 #include "probes/signals/service/stalls.hpp"
 
 namespace qw::signals {
@@ -43,10 +44,14 @@ class Service {
   void add_failure(const ServiceResult& result, Nanoseconds limit, int rank);
   void forget(const Facts& facts, SteadyTime now);
   void judge(Operation operation, const Facts& facts);
+  void add_failure_readings(const Key& key, const std::string& reason);
+  void report_limited();
 
   Stalls stalls_;
+  Refusals refusals_;
   bool checks_writes_ = false;  ///< the write check has reached a member
   std::map<Key, State> states_;
+  std::map<Key, std::string> limited_;  ///< the reasons of this round's limited failures
   std::vector<Reading> readings_;
 };
 

@@ -77,6 +77,11 @@ inline constexpr MetricFamily kClusterReset{
      .what = "reset",
      .label = "scope",
      .text = "the cluster has a new identity or has lost its log"}};
+inline constexpr MetricFamily kDiscardedWrites{
+    metric::kDiscardedWrites, MetricType::gauge,
+    "1 for 15 minutes after the member discarded writes that it had acknowledged. reason describes the "
+    "evidence. Absent otherwise.",
+    "member reason scope"};
 inline constexpr MetricFamily kMemberDiverged{
     metric::kMemberDiverged,
     MetricType::gauge,
@@ -99,6 +104,6 @@ inline constexpr MetricFamily kHeadroomRatio{
 inline constexpr const MetricFamily* kServiceFamilies[] = {
     &kServiceUp,      &kServiceChecked,     &kServiceDuration, &kServiceFailure,
     &kServiceOutage,  &kServiceOutageLimit, &kMemberRestarts,  &kClusterReset,
-    &kMemberDiverged, &kMemberDiskFault,    &kHeadroomRatio};
+    &kMemberDiverged, &kMemberDiskFault,    &kHeadroomRatio,   &kDiscardedWrites};
 
 }  // namespace qw::signals

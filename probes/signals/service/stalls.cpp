@@ -2,24 +2,35 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace qw::signals {
 namespace {
 
 /// A busy disk delays single writes by seconds.
 constexpr Nanoseconds kShortestStall = std::chrono::seconds(10);
+/// Clients that time out and try again are not waiting in every round.
+constexpr Nanoseconds kLongestRetry = std::chrono::seconds(10);
 
 }  // namespace
 
 std::vector<ServiceResult> Stalls::observe(const Facts& facts) {
   std::vector<ServiceResult> stalled;
   const auto before = std::exchange(waits_, {});
+  for (const auto& [key, wait] : before) {
+    if (wait.kept_until && latest_ <= *wait.kept_until)
+      waits_.emplace(key, wait).first->second.has_paused = true;
+  }
   for (const auto& work : facts.pending_work) {
-    if (work.waiting == 0) continue;
+    latest_ = std::max(latest_, work.asked.sent);
+    if (work.waiting < (work.may_be_routine ? 2U : 1U)) continue;
     const std::pair key(work.member, work.what);
     const auto known = before.find(key);
-    const bool stands_still = known != before.end() && known->second.progress == work.progress;
+    const bool stands_still = known != before.end() && known->second.progress == work.progress &&
+                              (!known->second.has_paused || work.asked.sent <= known->second.kept_until);
     const auto since = stands_still ? known->second.since : work.asked.received;
-    waits_[key] = {.progress = work.progress, .since = since};
+    waits_[key] = {.progress = work.progress, .since = since, .kept_until = {}};
+    if (work.may_be_routine) waits_[key].kept_until = work.asked.received + kLongestRetry;
     if (work.asked.sent - since < kShortestStall) continue;
     stalled.push_back({.member = work.member,
                        .asked = {.sent = since, .received = work.asked.sent},
@@ -28,7 +39,9 @@ std::vector<ServiceResult> Stalls::observe(const Facts& facts) {
                        .reported = true,
                        .essential = work.essential,
                        .reason = fmt::format("{}, and none completes", work.what),
-                       .disk = work.on_disk ? DiskFault::stalled : DiskFault::none});
+                       .disk = work.on_disk ? DiskFault::stalled : DiskFault::none,
+                       .limited = work.limited,
+                       .may_be_routine = work.may_be_routine});
   }
   return stalled;
 }

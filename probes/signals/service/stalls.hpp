@@ -1,5 +1,6 @@
 #pragma once
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -18,8 +19,11 @@ class Stalls {
   struct Wait {
     std::string progress;
     SteadyTime since;
+    std::optional<SteadyTime> kept_until;  ///< even if nothing waits
+    bool has_paused = false;               ///< nothing waited in the last round
   };
   std::map<std::pair<std::string, std::string>, Wait> waits_;  ///< by member and kind of work
+  SteadyTime latest_;
 };
 
 }  // namespace qw::signals
