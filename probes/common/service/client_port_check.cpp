@@ -5,6 +5,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemon/core/base/percent.hpp"
+#include "probes/common/service/stored_history.hpp"
+
 namespace qw::probes {
 namespace {
 
@@ -14,6 +17,15 @@ constexpr ConnectionCheck::Pace kClientPortPace{
 constexpr Nanoseconds kClientPortsKept = std::chrono::minutes(10);
 /// A firewall may log each attempt to reach a port that is closed on purpose.
 constexpr Nanoseconds kClosedPortRetry = std::chrono::minutes(10);
+/// A port that has been closed for this long when the daemon starts is taken to be closed on purpose.
+constexpr Nanoseconds kOpenPortKept = std::chrono::hours(24);
+constexpr Nanoseconds kOpenPortRefresh = std::chrono::hours(1);
+/// Statistics can be late, and a job on the server's own host passes a firewall. So the port counts as open
+/// to other clients only if the server's count rises this often within the window.
+constexpr std::size_t kRisesOfOpenPort = 3;
+constexpr Nanoseconds kRisesWindow = std::chrono::minutes(1);
+/// The first rise must be known before the failure pages.
+constexpr Nanoseconds kFirstCountPause = std::chrono::seconds(3), kLaterCountPause = std::chrono::seconds(15);
 
 }  // namespace
 
@@ -21,7 +33,8 @@ ClientPortCheck::ClientPortCheck(const ProbeContext& context, const Access& acce
     : net_(&context.net),
       clock_(&context.clock),
       members_(context.memory.keep_each<Member>(access.member_names())),
-      check_(context, kClientPortPace) {
+      check_(context, kClientPortPace),
+      bookmarks_(context, "client ports") {
   for (const auto& address : access.members) addresses_.emplace(address.print(), address);
 }
 
@@ -45,7 +58,57 @@ bool ClientPortCheck::needs_ports(const std::string& member) const {
   return clock_->steady() >= members_.at(member)->ports_expire;
 }
 
+bool ClientPortCheck::needs_accepted(const std::string& member) const {
+  const auto& failure = members_.at(member)->failure;
+  return failure && clock_->steady() >= failure->next_count;
+}
+
+void ClientPortCheck::set_accepted(const std::string& member, std::optional<std::uint64_t> accepted) {
+  auto& known = *members_.at(member);
+  if (!known.failure) return;
+  auto& failure = *known.failure;
+  const auto now = clock_->steady();
+  failure.next_count = now + (now - failure.since < kRisesWindow ? kFirstCountPause : kLaterCountPause);
+  if (!accepted) return;
+
+  if (failure.accepted && accepted > failure.accepted) failure.rises.push_back(now);
+  failure.accepted = accepted;
+  std::erase_if(failure.rises, [now](SteadyTime rise) { return now - rise > kRisesWindow; });
+  if (failure.rises.size() < kRisesOfOpenPort) return;
+  known.has_connected = false;
+  known.failure.reset();
+  bookmarks_.values().erase(percent_encode(member));
+}
+
+/// One rise postpones a new failure until the window shows whether more follow.
+bool ClientPortCheck::may_be_open_to_others(const Member& member) const {
+  if (!member.has_connected) return true;
+  return member.failure && !member.failure->rises.empty() &&
+         clock_->steady() - member.failure->since < kRisesWindow;
+}
+
+void ClientPortCheck::update_bookmarks() {
+  const auto now = clock_->wall();
+  auto& values = bookmarks_.values();
+  std::erase_if(values, [this](const auto& entry) {
+    return !members_.contains(percent_decode_leniently(entry.first));
+  });
+  for (const auto& [name, member] : members_) {
+    if (member->client.port == 0) continue;
+    const auto key = percent_encode(name);
+    const auto found = values.find(key);
+    const auto stored = found == values.end() ? std::nullopt : StoredHistory::parse(found->second);
+    const auto port = std::to_string(member->client.port);
+    const auto age =
+        stored && stored->identity == port ? std::chrono::abs(now - stored->at) : Nanoseconds::max();
+    if (age < kOpenPortKept) member->has_connected = true;
+    if (age > kOpenPortRefresh && member->has_connected && !member->failure && check_.has_connected(name))
+      values[key] = StoredHistory{.identity = port, .position = std::nullopt, .at = now}.print();
+  }
+}
+
 Task<void> ClientPortCheck::run(Facts& into, SteadyTime deadline) {
+  co_await bookmarks_.load();
   const ConnectionCheck::Prepare prepare = [this](const std::string& member) -> ConnectionCheck::Attempt {
     const auto found = members_.find(member);
     if (found == members_.end()) return {};
@@ -53,14 +116,21 @@ Task<void> ClientPortCheck::run(Facts& into, SteadyTime deadline) {
   };
   const auto earlier = std::ssize(into.service);
   co_await check_.run(prepare, into, deadline);
+  if (bookmarks_.is_loaded()) update_bookmarks();
+  bookmarks_.save(into);
 
+  const auto remove_results = [&](auto is_removed) {
+    const auto is_of_member = [&](const ServiceResult& result) {
+      return is_removed(*members_.at(result.member));
+    };
+    into.service.erase(std::remove_if(into.service.begin() + earlier, into.service.end(), is_of_member),
+                       into.service.end());
+  };
+  remove_results([this](const Member& member) { return may_be_open_to_others(member); });
   // A server closes its client port during a planned shutdown, and its clients move to the other members.
   if (2 * (std::ssize(into.service) - earlier) > std::ssize(members_)) co_return;
-  const auto is_closed = [this](const ServiceResult& result) {
-    return members_.at(result.member)->failure == ErrorKind::refused;
-  };
-  into.service.erase(std::remove_if(into.service.begin() + earlier, into.service.end(), is_closed),
-                     into.service.end());
+  remove_results(
+      [](const Member& member) { return member.failure && member.failure->kind == ErrorKind::refused; });
 }
 
 Task<Result<void>> ClientPortCheck::attempt(net::Net* net, const Clock* clock, std::shared_ptr<Member> member,
@@ -81,7 +151,11 @@ Task<Result<void>> ClientPortCheck::attempt(net::Net* net, const Clock* clock, s
     member->failure.reset();
     co_return Result<void>();
   }
-  if (!std::exchange(member->failure, stream.error().kind())) member->ports_expire = {};
+  if (!member->failure) {
+    member->failure = Failure{.since = clock->steady()};
+    member->ports_expire = {};
+  }
+  member->failure->kind = stream.error().kind();
   co_return std::unexpected(stream.error().within(fmt::format("client port {}", address.port)));
 }
 

@@ -483,6 +483,46 @@ TEST_F(ClientPorts, AreKnownToBeOpenAfterTwoRounds) {
   EXPECT_EQ(run_minutes(1).size(), 3U);
 }
 
+TEST_F(ClientPorts, AreKnownToBeOpenForADayAfterARestart) {
+  listen_and_report();
+  run_minutes(1);
+  stop_listening(0, 3);
+  const auto refusals_after_restart = [this] {
+    check_.emplace(context(), access_);
+    report_ports();
+    return run_minutes(1).size();
+  };
+  EXPECT_EQ(refusals_after_restart(), 3U);
+  clock_.ahead += std::chrono::hours(24);
+  EXPECT_EQ(refusals_after_restart(), 0U);
+}
+
+TEST_F(ClientPorts, APortThatKeepsAcceptingOtherClientsIsClosedOnlyToTheDaemon) {
+  listen_and_report();
+  run_minutes(1);
+  EXPECT_FALSE(check_->needs_accepted(access_.members[0].print()));
+  stop_listening(0, 3);
+  for (std::uint64_t accepted = 0; accepted < 12; ++accepted) {
+    for (const auto& member : access_.member_names()) check_->set_accepted(member, accepted);
+    run_rounds(1);
+  }
+  EXPECT_TRUE(run_minutes(20).empty());
+  check_.emplace(context(), access_);
+  report_ports();
+  EXPECT_TRUE(run_minutes(1).empty());
+}
+
+TEST_F(ClientPorts, ALateOrOccasionalConnectionExcusesNoFailure) {
+  listen_and_report();
+  run_minutes(1);
+  stop_listening(0, 3);
+  run_minutes(1);
+  for (std::uint64_t minute = 0; minute < 10; ++minute) {
+    for (const auto& member : access_.member_names()) check_->set_accepted(member, minute);
+    EXPECT_EQ(run_minutes(1).size(), 3U);
+  }
+}
+
 TEST_F(ClientPorts, AMinorityThatHasClosedItsPortIsShuttingDown) {
   listen_and_report();
   run_minutes(1);
