@@ -24,6 +24,7 @@
 #include "probes/systems/nats/nats_alarms.hpp"
 #include "probes/systems/nats/nats_client_port.hpp"
 #include "probes/systems/nats/nats_listing.hpp"
+#include "probes/systems/nats/nats_lost_streams.hpp"
 #include "probes/systems/nats/nats_round_trips.hpp"
 #include "probes/systems/nats/nats_write_check.hpp"
 
@@ -495,7 +496,10 @@ class Nats final : public Probe {
  public:
   Nats(const ProbeContext& context, std::deque<HttpMember> members,
        std::shared_ptr<net::TlsContext> client_tls, const NatsOptions& options)
-      : servers_(context, std::move(members), options),
+      : clock_(context.clock),
+        path_(options.path),
+        servers_(context, std::move(members), options),
+        lost_streams_(context, options.path, options.filter),
         listing_(context.memory.keep<NatsListing>("", context, options.path, options.filter, options.queues)),
         write_check_(context, options.write_check.enabled),
         connection_check_(
@@ -525,6 +529,9 @@ class Nats final : public Probe {
         return round.members.unlisted.contains(answer.member);
       };
       check_stream_->observe(round.answers, std::ranges::none_of(round.answers, is_unlisted));
+      co_await lost_streams_.update(round, *facts, half_way(deadline));
+      for (const auto& answer : round.answers)
+        co_await port_check_.count_clients(round.clients.at(answer.member), path_, half_way(deadline));
     }
     if (whole && facts) co_await listing_->add_backlogs(std::move(round), *facts, deadline);
     if (facts && !facts->requirements.empty())
@@ -537,6 +544,8 @@ class Nats final : public Probe {
   }
 
  private:
+  SteadyTime half_way(SteadyTime deadline) const { return deadline - (deadline - clock_.steady()) / 2; }
+
   /// Otherwise a daemon that restarts during an outage would report that the stream was never created.
   Task<void> remember_stream(Facts& into) {
     co_await bookmarks_.load();
@@ -575,7 +584,10 @@ class Nats final : public Probe {
     co_await connection_check_.run(prepare, into, deadline);
   }
 
+  const Clock& clock_;
+  std::string path_;
   NatsServers servers_;
+  NatsLostStreams lost_streams_;
   std::shared_ptr<NatsListing> listing_;
   WriteCheck write_check_;
   ConnectionCheck connection_check_;
@@ -640,7 +652,8 @@ const ProbeKind kNats{
     .summary = "NATS JetStream 2.9 and later, through the monitoring port",
     .asks =
         "GET /jsz, /raftz, /routez and /varz on every server, and a connection to its client port without a "
-        "login. No permissions are required. The write check publishes one message on the client port.",
+        "login. GET /connz while that connection fails, and /healthz if a stream is missing after a restart. "
+        "No permissions are required. The write check publishes one message on the client port.",
     .metrics = kNatsFamilies,
     .read = read_nats,
     .programs = kNatsPrograms,

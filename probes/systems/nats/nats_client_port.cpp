@@ -1,8 +1,12 @@
 #include "probes/systems/nats/nats_client_port.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <array>
 #include <utility>
 
+#include "daemon/core/model/fact_members.hpp"
 #include "daemon/core/net/starttls.hpp"
 
 namespace qw::probes {
@@ -16,6 +20,28 @@ Task<Result<void>> complete_nats_handshake(std::shared_ptr<net::TlsContext> tls,
   std::string input;
   const auto greeting = co_await open_nats_session(*stream, input, std::move(tls), std::move(host), deadline);
   co_return greeting ? Result<void>() : std::unexpected(greeting.error());
+}
+
+/// The ID of the newest client on another host. The server's own total also counts local clients, which pass
+/// a firewall, and the port checks of other daemons.
+Task<std::optional<std::uint64_t>> find_newest_nats_client(HttpMember* server, std::string path,
+                                                           SteadyTime deadline) {
+  constexpr std::uint64_t kNewest = 64;
+  // The list is sorted by ID, and includes closed connections.
+  const auto page = [&path](std::uint64_t offset) {
+    return fmt::format("{}/connz?state=any&limit={}&offset={}", path, 2 * kNewest, offset);
+  };
+  auto reply = co_await server->get(page(0), &wire::parse_nats_connz, deadline);
+  if (reply && reply->value.total > 2 * kNewest)
+    reply = co_await server->get(page(reply->value.total - kNewest), &wire::parse_nats_connz, deadline);
+  if (!reply) co_return std::nullopt;
+
+  std::uint64_t newest = 0;
+  for (const auto& [id, ip] : reply->value.clients) {
+    const bool is_local = ip.starts_with("127.") || ip == "::1" || ip == host_of(server->name());
+    if (!is_local) newest = std::max(newest, id);
+  }
+  co_return newest;
 }
 
 }  // namespace
@@ -56,6 +82,12 @@ Task<Result<wire::NatsOperation>> open_nats_session(net::Stream& stream, std::st
   const auto secured = co_await net::start_tls(stream, std::move(tls), std::move(host), deadline);
   if (!secured) co_return std::unexpected(secured.error());
   co_return greeting;
+}
+
+Task<void> NatsClientPorts::count_clients(HttpMember* server, std::string path, SteadyTime deadline) {
+  if (!check_.needs_accepted(server->name())) co_return;
+  const auto newest = co_await find_newest_nats_client(server, std::move(path), deadline);
+  check_.set_accepted(server->name(), newest);
 }
 
 void NatsClientPorts::observe(const std::string& member, const wire::NatsVarz& server) {

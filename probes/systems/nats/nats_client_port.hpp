@@ -2,6 +2,7 @@
 #include <memory>
 #include <string>
 
+#include "probes/common/connections/http_member.hpp"
 #include "probes/common/service/client_port_check.hpp"
 #include "probes/systems/nats/wire/nats_client.hpp"
 #include "probes/systems/nats/wire/nats_reply.hpp"
@@ -22,6 +23,8 @@ class NatsClientPorts {
   NatsClientPorts(const ProbeContext& context, const Access& access) : check_(context, access) {}
 
   void observe(const std::string& member, const wire::NatsVarz& server);
+  /// While the daemon cannot connect, reads whether other clients can. `path` is the base path of the pages.
+  Task<void> count_clients(HttpMember* server, std::string path, SteadyTime deadline);
   Task<void> check(Facts& into, SteadyTime deadline) { return check_.run(into, deadline); }
 
  private:

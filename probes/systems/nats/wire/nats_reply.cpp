@@ -223,6 +223,17 @@ Result<NatsVarz> parse_nats_varz(std::string_view body) {
                               .requires_certificate = root.flag("tls_verify")});
 }
 
+Result<NatsConnections> parse_nats_connz(std::string_view body) {
+  auto root = JsonReader::of(body);
+  NatsConnections out{.total = root.plain("total"), .clients = {}};
+  for (auto& connection : root.list("connections")) {
+    const bool has_worked = or_zero(connection, "in_msgs") > 0 || or_zero(connection, "subscriptions") > 0;
+    if (has_worked && connection.if_name("type").value_or("nats") == "nats")
+      out.clients.push_back({.id = or_zero(connection, "cid"), .ip = connection.name("ip")});
+  }
+  return root.finish(std::move(out));
+}
+
 Result<NatsRafts> parse_nats_raftz(std::string_view body) {
   auto root = JsonReader::of(body, kMaxJsonListBytes);
   NatsRafts out;

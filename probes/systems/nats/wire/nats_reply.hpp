@@ -112,6 +112,17 @@ struct NatsVarz {
 };
 Result<NatsVarz> parse_nats_varz(std::string_view body);
 
+struct NatsConnection {
+  std::uint64_t id = 0;  ///< rises with each connection of a server process
+  std::string ip;
+};
+struct NatsConnections {
+  std::uint64_t total = 0;
+  /// Those on the page that use the NATS protocol, and have published or subscribed.
+  std::vector<NatsConnection> clients;
+};
+Result<NatsConnections> parse_nats_connz(std::string_view body);
+
 struct NatsRaft {
   bool leads = false, campaigns = false;
   std::uint64_t term = 0;

@@ -10,7 +10,7 @@ class Nats(QueueColumn):
     leader_scope, named = "jobs", "jobs"
     skips = dict.fromkeys(
         ("permission", "password"), "The daemon needs no account here, so login failures are not tested."
-    ) | {"wiped": "Without a cluster ID, the daemon cannot detect that this system has lost its data."}
+    )
     write_check, failover_seconds = True, 30
 
     def prepare(self):

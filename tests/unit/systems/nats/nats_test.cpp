@@ -309,5 +309,42 @@ TEST(Nats, AServerIsUpWhileItsRaftTermsHang) {
   EXPECT_EQ(single.value("quorumwatch_leader_elections_total"), 0);
 }
 
+/// A server without peers. A new `process` is a restart.
+Words nats_process(const std::string& process, const std::string& streams, bool is_ready = true) {
+  return {{"GET /varz HTTP/1.1", http(R"({"server_name":"a"})")},
+          {"GET /healthz HTTP/1.1", http("{}", is_ready ? "200 OK" : "503 No")},
+          {"GET /jsz", http(fmt::format(
+                           R"({{"server_id":"{}","account_details":[{{"name":"$G","stream_detail":[{}]}}]}})",
+                           process, streams))}};
+}
+std::string stream_at(int last, const std::string& storage = "file") {
+  return fmt::format(R"({{"name":"orders","state":{{"last_seq":{}}},"config":{{"storage":"{}"}}}})", last,
+                     storage);
+}
+bool is_lost_after(const std::vector<Words>& states) {
+  TextCluster single(kNats, {states.front()});
+  for (const auto& state : states) {
+    single.member(0) = state;
+    for (int round = 0; round < 2; ++round) single.run_round();
+  }
+  return single.value("quorumwatch_cluster_reset", "scope", "orders") == 1;
+}
+
+TEST(Nats, AStreamThatARestartHasEmptiedIsLost) {
+  const auto before = nats_process("1", stream_at(500));
+  EXPECT_TRUE(is_lost_after({before, nats_process("2", stream_at(1))}));
+  EXPECT_TRUE(is_lost_after({before, {}, nats_process("2", "")}));
+  EXPECT_FALSE(is_lost_after({before, nats_process("2", stream_at(490))})) << "only its tail is lost";
+}
+
+TEST(Nats, AStreamThatIsDeletedOrInMemoryOrStillLoadingIsNotLost) {
+  const auto before = nats_process("1", stream_at(500));
+  EXPECT_FALSE(is_lost_after({before, nats_process("1", stream_at(1)), nats_process("2", stream_at(1))}));
+  EXPECT_FALSE(is_lost_after({before, nats_process("1", ""), nats_process("2", "")}));
+  EXPECT_FALSE(is_lost_after({nats_process("1", stream_at(500, "memory")), nats_process("2", "")}));
+  EXPECT_FALSE(
+      is_lost_after({before, nats_process("2", "", /*is_ready=*/false), nats_process("2", stream_at(500))}));
+}
+
 }  // namespace
 }  // namespace qw::probes
