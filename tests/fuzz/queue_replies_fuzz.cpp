@@ -12,6 +12,8 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   static_cast<void>(qw::wire::parse_rabbitmq_overview(text));
+  static_cast<void>(qw::wire::parse_rabbitmq_totals(text));
+  static_cast<void>(qw::wire::parse_rabbitmq_waiting_channels(text));
   static_cast<void>(qw::wire::parse_rabbitmq_listeners(text));
   static_cast<void>(qw::wire::parse_rabbitmq_nodes(text));
   static_cast<void>(qw::wire::parse_rabbitmq_queues(text));
@@ -26,6 +28,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const auto cut = pieces->put(text.substr(0, size / 2)) ? pieces->read_all(text.substr(size / 2)) : whole;
   if (whole && (!cut || cut->consumers != whole->consumers)) std::abort();
   static_cast<void>(qw::wire::parse_nats_varz(text));
+  static_cast<void>(qw::wire::parse_nats_connz(text));
   static_cast<void>(qw::wire::parse_nats_raftz(text));
   static_cast<void>(qw::wire::parse_nats_routez(text));
   static_cast<void>(qw::wire::parse_temporal_version(text));

@@ -1,6 +1,10 @@
 // Monitors the backlog of each RabbitMQ queue, the leaders of quorum queues, and network partitions. Queries
 // every node for its view of the cluster, and one node of the largest partition for the queues. Never
 // consumes a message.
+#include <fmt/format.h>
+
+#include <array>
+
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/model/unlisted_voters.hpp"
 #include "daemon/core/model/warnings.hpp"
@@ -16,6 +20,7 @@
 #include "probes/common/service/write_check.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_client_ports.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_limits.hpp"
+#include "probes/systems/rabbitmq/rabbitmq_publishers.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_queues.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_service.hpp"
 
@@ -23,7 +28,7 @@ namespace qw::probes {
 namespace {
 
 constexpr const MetricFamily* kRabbitmqFamilies[] = {
-    &signals::kMetadataSplit, &kRabbitmqDropped, &kRabbitmqHidden,  &kMembersDown,
+    &signals::kMetadataSplit, &kRabbitmqDropped, &kRabbitmqHidden,  &kRabbitmqVhost,  &kMembersDown,
     &kMembersUnseen,          &kAlarmActive,     &kListingInterval, &kListingDuration};
 
 /// By default, nodes give up on a silent peer within 75 s. A node that waits for longer is itself hanging.
@@ -62,6 +67,8 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
         queues_(context.memory.keep<RabbitmqQueues>("", context, options.filter, options.queues)),
         vhosts_(context.clock),
         client_ports_(context, options.access),
+        user_limits_(RabbitmqLimits::of_users(options.login.username)),
+        publishers_(context.clock),
         write_check_(context, options.write_check),
         check_queue_(context.memory.keep<RabbitmqCheckQueue>(options.write_vhost, options.write_vhost)) {
     // Nodes detect a lost peer within net_ticktime, which is one minute.
@@ -156,7 +163,8 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
   void add_waiting_minority(std::span<const NodeAnswer> answers, Facts& facts) const {
     const auto nodes = std::max(size(), running_.size());
     const auto possibly_alive = nodes - facts.unanswered.size();
-    if (2 * possibly_alive >= nodes || !std::ranges::all_of(answers, lacks_overview)) return;
+    const auto is_waiting = [](const NodeAnswer& answer) { return answer.state.lacks_view; };
+    if (2 * possibly_alive >= nodes || !std::ranges::all_of(answers, is_waiting)) return;
     for (const auto& answer : answers)
       facts.views.push_back({.member = answer.member,
                              .asked = answer.times,
@@ -315,6 +323,8 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
     };
     co_await write_check_.run(std::move(route), connect, into, deadline);
     if (!answers.empty()) co_await check_limits(answers.front(), into, deadline);
+    if (!answers.empty() && !answers.front().state.lacks_view)
+      co_await publishers_.poll(client_of(answers.front()), queues_->routed(), into, half_way(deadline));
     co_await check_client_ports(answers, into, deadline);
   }
 
@@ -323,17 +333,32 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
     for (const auto& answer : answers) {
       if (!lacks_overview(answer)) nodes.emplace(answer.member, answer.state.self);
     }
-    if (!answers.empty() && !answers.front().state.lacks_view)
-      co_await client_ports_.refresh(client_of(answers.front()), std::move(nodes), clock().steady(),
-                                     half_way(deadline));
+    if (!answers.empty() && !answers.front().state.lacks_view) {
+      auto& source = client_of(answers.front());
+      co_await client_ports_.refresh(source, nodes, clock().steady(), half_way(deadline));
+      // The broker counts each write check as a connection.
+      if (!write_check_.is_enabled()) co_await client_ports_.count_clients(source, nodes, half_way(deadline));
+    }
     co_await client_ports_.check(into, deadline);
   }
 
   Task<void> check_limits(const NodeAnswer& node, Facts& into, SteadyTime deadline) {
-    if (!node.state.lacks_view) co_await limits_.poll(client_of(node), clock().steady(), half_way(deadline));
-    limits_.add_gaps(node.member, into.warnings);
-    limits_.fullest(clock().steady())
+    const std::array all{&vhost_limits_, &user_limits_};
+    for (auto* const limits : all) {
+      if (!node.state.lacks_view)
+        co_await limits->poll(client_of(node), clock().steady(), half_way(deadline));
+      limits->add_gaps(node.member, into.warnings);
+    }
+    vhost_limits_.fullest(clock().steady())
         .report(node.member, node.times, "virtual host", /*essential=*/true, into);
+
+    const auto user = user_limits_.fullest(clock().steady());
+    if (user.limit == 0 || user.used < user.limit) co_return;
+    into.service.push_back(
+        reported_refusal(node.member, node.times, Operation::read, /*essential=*/false,
+                         fmt::format("new connections of the user {} fail: its limit of {} is reached",
+                                     user.name, user.limit)));
+    into.service.back().limited = true;
   }
 
   void finish(Facts& facts, bool is_confirmation) override {
@@ -350,7 +375,9 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
   std::shared_ptr<RabbitmqQueues> queues_;
   PeriodicEvidence vhosts_;
   RabbitmqClientPorts client_ports_;
-  RabbitmqLimits limits_;
+  RabbitmqLimits vhost_limits_ = RabbitmqLimits::of_vhosts();
+  RabbitmqLimits user_limits_;
+  RabbitmqPublishers publishers_;
   WriteCheck write_check_;
   std::shared_ptr<RabbitmqCheckQueue> check_queue_;
   bool in_round_ = false;                     ///< stays set if the round is canceled
@@ -393,12 +420,26 @@ constexpr KnownProgram kRabbitmqPrograms[] = {
      .tls_port = 15671},
 };
 
+/// Empty unless the last probe round has named the topic's virtual host.
+std::string_view find_rabbitmq_vhost(const Round* round, std::string_view topic) {
+  if (round == nullptr) return {};
+  for (const auto& reading : round->facts->readings) {
+    if (reading.family == &kRabbitmqVhost && reading.labels.front().second == topic)
+      return reading.labels.back().second;
+  }
+  return {};
+}
+
 void add_rabbitmq_variables(RunbookVariables& variables) {
   add_http_variables(variables, 15672);
   const auto queue = variables.queue();
-  const auto slash = queue.find('/', 1);
-  variables.add("RABBITMQ_VHOST", slash == std::string_view::npos ? "/" : queue.substr(0, slash));
-  variables.add("RABBITMQ_QUEUE", queue.substr(slash + 1));
+  auto vhost = find_rabbitmq_vhost(variables.round(), queue);
+  if (vhost.empty()) {
+    const auto slash = queue.find('/', 1);
+    vhost = slash == std::string_view::npos ? "/" : queue.substr(0, slash);
+  }
+  variables.add("RABBITMQ_VHOST", vhost);
+  variables.add("RABBITMQ_QUEUE", vhost == "/" ? queue : queue.substr(vhost.size() + 1));
 }
 
 }  // namespace
@@ -410,7 +451,8 @@ const ProbeKind kRabbitmq{
     .asks =
         "GET /api/overview, /api/nodes and /api/health/checks/virtual-hosts on every node, and /api/whoami "
         "after a timeout; /api/queues, "
-        "/api/vhosts, /api/vhost-limits, the connections of virtual hosts with a limit, /api/exchanges and "
+        "/api/vhosts, /api/vhost-limits, /api/user-limits, the connections of virtual hosts and users with a "
+        "limit, /api/channels if no message is confirmed, /api/exchanges and "
         "/api/bindings on one node. Connects to each AMQP port without a login. Requires the `monitoring` "
         "tag and, on each virtual host, permissions "
         "that match nothing. The write check publishes through /api/exchanges over a second connection "

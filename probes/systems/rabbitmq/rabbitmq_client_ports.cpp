@@ -26,4 +26,20 @@ Task<void> RabbitmqClientPorts::refresh(HttpMember& source, std::map<std::string
   }
 }
 
+Task<void> RabbitmqClientPorts::count_clients(HttpMember& source, std::map<std::string, std::string> nodes,
+                                              SteadyTime deadline) {
+  std::erase_if(nodes, [this](const auto& entry) { return !check_.needs_accepted(entry.first); });
+  if (nodes.empty()) co_return;
+  const auto reply = co_await source.get("/api/nodes?columns=name,connection_created",
+                                         &wire::parse_rabbitmq_nodes, deadline);
+  for (const auto& [member, name] : nodes) {
+    std::optional<std::uint64_t> created;
+    if (reply) {
+      const auto node = std::ranges::find(reply->value, name, &wire::RabbitmqNode::name);
+      if (node != reply->value.end()) created = node->connections_created;
+    }
+    check_.set_accepted(member, created);
+  }
+}
+
 }  // namespace qw::probes

@@ -16,6 +16,8 @@ class RabbitmqClientPorts {
   /// members' node names.
   Task<void> refresh(HttpMember& source, std::map<std::string, std::string> nodes, SteadyTime now,
                      SteadyTime deadline);
+  /// While the daemon cannot connect to a node, reads whether other clients can.
+  Task<void> count_clients(HttpMember& source, std::map<std::string, std::string> nodes, SteadyTime deadline);
   Task<void> check(Facts& into, SteadyTime deadline) { return check_.run(into, deadline); }
 
  private:

@@ -1,6 +1,7 @@
 #include "probes/systems/rabbitmq/rabbitmq_limits.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "daemon/core/net/url.hpp"
 #include "probes/systems/rabbitmq/wire/rabbitmq_reply.hpp"
@@ -8,23 +9,44 @@
 namespace qw::probes {
 namespace {
 
-constexpr Nanoseconds kVhostLimitInterval = std::chrono::seconds(30);
 constexpr Nanoseconds kVhostCountKept = std::chrono::minutes(2);
 constexpr std::size_t kVhostsPerPoll = 8;
 
 }  // namespace
 
+RabbitmqLimits::RabbitmqLimits(Kind kind, std::string ignored) : kind_(kind), ignored_(std::move(ignored)) {}
+
+RabbitmqLimits RabbitmqLimits::of_vhosts() {
+  return {{.limits_path = "/api/vhost-limits",
+           .before_name = "/api/vhosts/",
+           .after_name = "/connections",
+           .limits = "the limits of virtual hosts",
+           .connections = "the connections of a virtual host",
+           .interval = std::chrono::seconds(30)},
+          std::string(wire::kRabbitmqCheckVhost)};
+}
+
+RabbitmqLimits RabbitmqLimits::of_users(std::string own) {
+  return {{.limits_path = "/api/user-limits",
+           .before_name = "/api/connections/username/",
+           .after_name = "",
+           .limits = "the limits of users",
+           .connections = "the connections of a user",
+           .interval = std::chrono::seconds(90)},
+          std::move(own)};
+}
+
 Task<void> RabbitmqLimits::poll(HttpMember& node, SteadyTime now, SteadyTime deadline) {
   const auto worst = fullest(now);
-  // A reached limit pages, so each round confirms it.
+  // A reached limit raises an alert, so each round confirms it.
   const bool is_due = now >= next_poll_;
   if (now >= deadline || (!is_due && (worst.limit == 0 || worst.used < worst.limit))) co_return;
-  if (is_due) next_poll_ = now + kVhostLimitInterval;
-  auto reply = co_await node.get("/api/vhost-limits", &wire::parse_rabbitmq_connection_limits, deadline);
+  if (is_due) next_poll_ = now + kind_.interval;
+  auto reply = co_await node.get(kind_.limits_path, &wire::parse_rabbitmq_connection_limits, deadline);
   limits_.observe(node.name(), reply);
   if (!reply) co_return;
   auto& limits = reply->value;
-  limits.erase(std::string(wire::kRabbitmqCheckVhost));
+  limits.erase(ignored_);
   if (limits.empty()) connections_.succeeded(node.name());
   std::erase_if(counts_, [&limits](const auto& entry) { return !limits.contains(entry.first); });
 
@@ -37,17 +59,17 @@ Task<void> RabbitmqLimits::poll(HttpMember& node, SteadyTime now, SteadyTime dea
     last_counted_ = next->first;
     due.push_back({.name = next->first, .limit = next->second});
   }
-  for (const auto& vhost : due) co_await count(node, vhost, now, deadline);
+  for (const auto& limit : due) co_await count(node, limit, now, deadline);
 }
 
-Task<void> RabbitmqLimits::count(HttpMember& node, ConnectionLimit vhost, SteadyTime now,
+Task<void> RabbitmqLimits::count(HttpMember& node, ConnectionLimit limit, SteadyTime now,
                                  SteadyTime deadline) {
-  const auto path = "/api/vhosts/" + net::encode_part(vhost.name) + "/connections?columns=name";
+  const auto path = kind_.before_name + net::encode_part(limit.name) + kind_.after_name + "?columns=name";
   const auto total = co_await node.stream(path, wire::stream_rabbitmq_count(), deadline);
   connections_.observe(node.name(), total);
   if (!total) co_return;
-  vhost.used = total->value.entries;
-  counts_[vhost.name] = {.connections = vhost, .read = now};
+  limit.used = total->value.entries;
+  counts_[limit.name] = {.connections = limit, .read = now};
 }
 
 void RabbitmqLimits::add_gaps(const std::string& member, std::vector<Warning>& into) const {

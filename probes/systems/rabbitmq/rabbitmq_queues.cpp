@@ -4,16 +4,23 @@
 
 #include <algorithm>
 
+#include "daemon/core/base/name_some.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/members/quorums.hpp"
 #include "probes/common/readings.hpp"
+#include "probes/common/service/check_result.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_requirements.hpp"
 
 namespace qw::probes {
 
 const MetricFamily kRabbitmqHidden{"quorumwatch_rabbitmq_hidden_virtual_hosts", MetricType::gauge,
                                    "Virtual hosts whose queues the user lacks permission to list.", ""};
+const MetricFamily kRabbitmqVhost{"quorumwatch_rabbitmq_queue_vhost_info", MetricType::gauge,
+                                  "1 for each queue whose virtual host is not the part of `topic` before the "
+                                  "first slash, such as `orders/new` "
+                                  "in `/`. At most 1,000 queues have it.",
+                                  "topic vhost"};
 
 namespace {
 
@@ -28,6 +35,19 @@ constexpr std::size_t kMaxPreviewed = 2000;
 constexpr ListingSubject kRabbitmqSubject{.part = GapPart::queues,
                                           .things = "queues",
                                           .remedy = "select fewer by name or prefix with 'queues.include'"};
+
+/// These series are outside the limit for consumers.
+constexpr std::size_t kMaxAmbiguousTopics = 1000;
+
+void add_ambiguous_topics(const RabbitmqBacklogs::Listed& listed, Facts& into) {
+  std::set<std::string> topics;
+  for (std::size_t i = 0; i < listed.queues.size() && topics.size() < kMaxAmbiguousTopics; ++i) {
+    const auto& queue = listed.queues[i];
+    if (!listed.monitored[i] || !(queue.vhost == "/" ? queue.name : queue.vhost).contains('/')) continue;
+    const auto [topic, is_new] = topics.insert(rabbitmq_topic(queue.vhost, queue.name));
+    if (is_new) Readings(into).of("topic", *topic).of("vhost", queue.vhost).add(kRabbitmqVhost, 1.0);
+  }
+}
 
 Warning too_many_queues() {
   return gap(GapPart::queues, GapReason::limit,
@@ -97,6 +117,7 @@ Task<void> RabbitmqQueues::query(HttpMember& node, RabbitmqNodes nodes, Facts& i
   first_round_ = false;
   if (large) pace_.report(kRabbitmqSubject, into);
   if (!knows_leaders) co_return;
+  add_full_queues(nodes, into);
   // Claims must not go back in time, so those of a background listing all carry the time of the round.
   const auto times = large ? nodes.times : *took;
   co_await async::run_borrowed(
@@ -250,8 +271,34 @@ void RabbitmqQueues::read(RabbitmqListing& listing, bool complete, Facts& into) 
   }
   leaders_.take(quorum, listed.now);
   plan_names(listed, all_found);
+  if (complete) note_publishing(listed);
+  add_ambiguous_topics(listed, into);
   RabbitmqBacklogs::add_totals(listed, listing.totals, into);
   backlogs_.add(listed, into);
+}
+
+void RabbitmqQueues::note_publishing(const RabbitmqBacklogs::Listed& listed) {
+  routed_ = 0;
+  full_.clear();
+  for (std::size_t i = 0; i < listed.queues.size(); ++i) {
+    const auto& queue = listed.queues[i];
+    if (!listed.monitored[i] || !queue.serves) continue;
+    if (queue.is_full && queue.rejects_overflow)
+      full_[queue.placement->node].push_back(rabbitmq_topic(queue.vhost, queue.name));
+    // Without `done`, consumers that the broker does not count may be taking the messages.
+    if (!queue.limited && !queue.ttl && queue.done && listed.uses[i].use == QueueUse::work)
+      routed_ += queue.published.value_or(0);
+  }
+}
+
+void RabbitmqQueues::add_full_queues(const RabbitmqNodes& nodes, Facts& into) const {
+  for (const auto& [node, topics] : full_) {
+    const auto member = nodes.members.find(node);
+    into.service.push_back(reported_refusal(member == nodes.members.end() ? node : member->second,
+                                            nodes.times, Operation::write, /*essential=*/false,
+                                            "full queues reject new messages: " + name_some(topics)));
+    into.service.back().limited = true;
+  }
 }
 
 void RabbitmqQueues::plan_names(const RabbitmqBacklogs::Listed& listed, bool all_found) {

@@ -1,4 +1,5 @@
 #pragma once
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -15,6 +16,7 @@
 namespace qw::probes {
 
 extern const MetricFamily kRabbitmqHidden;
+extern const MetricFamily kRabbitmqVhost;
 
 /// The queues of a cluster, which any of its nodes lists for all. Decides what to list and when.
 ///
@@ -33,6 +35,8 @@ class RabbitmqQueues {
   void skip_round();
   /// After a canceled round, whose list may never have reached the signals.
   void forget() { background_.forget(); }
+  /// A running total of the messages that were sent to the listed queues that drop none by themselves.
+  std::uint64_t routed() const { return routed_; }
   /// The last member whose listing failed.
   const std::string& failed_member() const { return failed_; }
 
@@ -54,6 +58,8 @@ class RabbitmqQueues {
   /// `listing` is emptied.
   Task<void> report(RabbitmqListing& listing, bool complete, Facts& into);
   void read(RabbitmqListing& listing, bool complete, Facts& into);
+  void note_publishing(const RabbitmqBacklogs::Listed& listed);
+  void add_full_queues(const RabbitmqNodes& nodes, Facts& into) const;
   void plan_names(const RabbitmqBacklogs::Listed& listed, bool all_found);
   bool add_missing(const RabbitmqQueueList& queues, Facts& into);
   void add_warnings(const RabbitmqListing& listing, bool complete, Facts& into) const;
@@ -80,6 +86,8 @@ class RabbitmqQueues {
   // From earlier listings.
   std::uint64_t listed_ = 0;  ///< queues in the last one without a filter
   std::size_t down_ = 0;
+  std::uint64_t routed_ = 0;
+  std::map<std::string, std::vector<std::string>> full_;  ///< topics that reject messages, by node
   std::shared_ptr<const RabbitmqVhosts> vhosts_;
   wire::RabbitmqExchanges exchanges_;
   bool bindings_failed_ = false;

@@ -49,6 +49,22 @@ void read_queue_counts(JsonReader& from, RabbitmqQueue& out) {
   out.redelivered = count("redeliver");
 }
 
+/// If both an argument and a policy set a limit, the lower one applies.
+std::optional<std::uint64_t> read_queue_limit(const JsonReader& from, const std::string& key) {
+  const auto argument = from.if_inner("arguments").if_count("x-" + key);
+  const auto policy = from.if_inner("effective_policy_definition").if_count(key);
+  return argument && policy ? std::min(argument, policy) : std::max(argument, policy);
+}
+
+/// Consumers make room now and then, so the length of a full queue is often just below its limit.
+bool is_queue_full(const JsonReader& from, std::uint64_t ready) {
+  if (ready == 0) return false;
+  const auto length = read_queue_limit(from, "max-length"), size = read_queue_limit(from, "max-length-bytes");
+  const auto bytes = from.if_count("message_bytes_ready").value_or(0);
+  return (length && ready >= *length - (*length / 100)) ||
+         (size && bytes + (bytes / ready) > *size - (*size / 100));
+}
+
 /// `before`: the queues so far, of which a recent one may have the same placement.
 RabbitmqQueue read_rabbitmq_queue(JsonReader& item, std::span<const RabbitmqQueue> before) {
   constexpr std::size_t kMaxCompared = 32;
@@ -61,6 +77,7 @@ RabbitmqQueue read_rabbitmq_queue(JsonReader& item, std::span<const RabbitmqQueu
   queue.serves = state != "down" && state != "crashed" && state != "stopped" && state != "minority";
   read_queue_settings(item, queue);
   read_queue_counts(item, queue);
+  queue.is_full = queue.limited && is_queue_full(item, queue.ready.value_or(0));
   RabbitmqPlacement placement;
   placement.type = item.name("type");
   placement.node = item.if_name("node").value_or("");
@@ -90,6 +107,25 @@ Result<RabbitmqOverview> parse_rabbitmq_overview(std::string_view body) {
       .node = root.name("node"), .queues = root.if_inner("object_totals").if_count("queues").value_or(0)});
 }
 
+Result<RabbitmqTotals> parse_rabbitmq_totals(std::string_view body) {
+  const auto root = JsonReader::of(body);
+  const auto stats = root.if_inner("message_stats");
+  return root.finish(
+      RabbitmqTotals{.published = stats.if_count("publish").value_or(0),
+                     .confirmed = stats.if_count("confirm").value_or(0),
+                     .delivered = stats.if_count("deliver_get").value_or(0),
+                     .messages = root.if_inner("queue_totals").if_count("messages").value_or(0)});
+}
+
+Result<std::uint64_t> parse_rabbitmq_waiting_channels(std::string_view body) {
+  auto root = JsonReader::of(body);
+  std::uint64_t waiting = 0;
+  for (const auto& channel : root.list("items")) {
+    if (channel.if_count("messages_unconfirmed") > 0U) ++waiting;
+  }
+  return root.finish(waiting);
+}
+
 Result<std::map<std::string, RabbitmqListeners>> parse_rabbitmq_listeners(std::string_view body) {
   auto root = JsonReader::of(body);
   std::map<std::string, RabbitmqListeners> out;
@@ -110,7 +146,7 @@ Result<std::map<std::string, std::uint64_t>> parse_rabbitmq_connection_limits(st
   std::map<std::string, std::uint64_t> out;
   for (auto& entry : root.list("")) {
     const auto limit = entry.if_inner("value").if_count("max-connections").value_or(0);
-    if (limit > 0) out[entry.name("vhost")] = limit;
+    if (limit > 0) out[entry.name(entry.has("user") ? "user" : "vhost")] = limit;
   }
   return root.finish(std::move(out));
 }
@@ -146,6 +182,7 @@ Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body) {
     const bool counts_sockets = node.if_count("sockets_total") > 0U;
     out.back().descriptors = node.if_count(counts_sockets ? "sockets_used" : "fd_used").value_or(0);
     out.back().max_descriptors = node.if_count(counts_sockets ? "sockets_total" : "fd_total").value_or(0);
+    out.back().connections_created = node.if_count("connection_created");
     out.back().disk_free = node.if_count("disk_free").value_or(0);
     out.back().disk_free_limit = node.if_count("disk_free_limit").value_or(0);
   }

@@ -20,6 +20,16 @@ struct RabbitmqOverview {
 };
 Result<RabbitmqOverview> parse_rabbitmq_overview(std::string_view body);
 
+/// Running totals of the whole cluster, from its AMQP 0-9-1 channels. They are 0 if statistics are disabled.
+struct RabbitmqTotals {
+  std::uint64_t published = 0, confirmed = 0, delivered = 0;
+  std::uint64_t messages = 0;  ///< that are in the queues now
+  bool operator==(const RabbitmqTotals&) const = default;
+};
+Result<RabbitmqTotals> parse_rabbitmq_totals(std::string_view body);
+/// How many channels on a page of /api/channels have unconfirmed messages.
+Result<std::uint64_t> parse_rabbitmq_waiting_channels(std::string_view body);
+
 /// A port is 0 if the node has no such listener.
 struct RabbitmqListeners {
   std::uint64_t amqp = 0, amqps = 0, http = 0, https = 0;
@@ -38,12 +48,13 @@ struct RabbitmqNode {
   bool lacks_descriptors = false;  ///< the limit on sockets (before 4.0) or on open files is reached
   std::uint64_t descriptors = 0, max_descriptors = 0;  ///< sockets before 4.0, and open files since then
   std::uint64_t disk_free = 0, disk_free_limit = 0;
+  std::optional<std::uint64_t> connections_created = std::nullopt;
 };
 Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body);
 
 /// The stopped virtual hosts in a failed /api/health/checks/virtual-hosts.
 Result<std::vector<std::string>> parse_rabbitmq_stopped_vhosts(std::string_view body);
-/// The positive values of max-connections in /api/vhost-limits, by virtual host.
+/// The positive values of max-connections in /api/vhost-limits or /api/user-limits, by virtual host or user.
 Result<std::map<std::string, std::uint64_t>> parse_rabbitmq_connection_limits(std::string_view body);
 struct RabbitmqCount {
   std::uint64_t entries = 0;
@@ -87,6 +98,7 @@ struct RabbitmqQueue {
   std::optional<std::uint64_t> ttl;  ///< of its messages, in milliseconds
   bool limited = false;              ///< it has a maximum length
   bool rejects_overflow = false;
+  bool is_full = false;  ///< its ready messages have reached its maximum length or size
   std::optional<std::uint64_t> delivery_limit;
 };
 struct RabbitmqQueues {
@@ -97,7 +109,8 @@ struct RabbitmqQueues {
 inline constexpr std::string_view kRabbitmqColumns =
     "name,vhost,type,state,node,exclusive,auto_delete,messages_dlx,arguments,effective_policy_definition,"
     "delivery_limit,slave_nodes,synchronised_slave_nodes,head_message_timestamp,"
-    "messages,messages_ready,messages_unacknowledged,messages_details.rate,consumers,leader,members,online,"
+    "message_bytes_ready,messages,messages_ready,messages_unacknowledged,messages_details.rate,consumers,"
+    "leader,members,online,"
     "message_stats.publish,message_stats.ack,message_stats.redeliver,message_stats.deliver_get,"
     "message_stats.deliver_no_ack,message_stats.get_no_ack";
 Result<RabbitmqQueues> parse_rabbitmq_queues(std::string_view body);

@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 #include "daemon/core/model/consumers.hpp"
+#include "probes/common/runbook_variables.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_listing.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_rejects.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_requirements.hpp"
@@ -562,6 +563,66 @@ TEST(Rabbitmq, ReportsThePublishersTimestampOfTheFirstMessage) {
   EXPECT_EQ(timestamp_with("1700000000"), 1'700'000'000);
   EXPECT_FALSE(timestamp_with("null"));
   EXPECT_FALSE(timestamp_with(R"("")"));
+}
+
+TEST(Rabbitmq, ANodeWhoseNodeListWaitsForTwoFrozenPeersLacksItsQuorum) {
+  auto waiting = broker("");
+  waiting["GET /api/nodes"] = kNoReply;
+  EXPECT_EQ(TextCluster(kRabbitmq, {waiting, {}, {}}, kUser).value("quorumwatch_quorum_failures_tolerated"),
+            -1);
+  EXPECT_FALSE(
+      TextCluster(kRabbitmq, {broker(""), {}, {}}, kUser).value("quorumwatch_quorum_failures_tolerated"));
+}
+
+TEST(Rabbitmq, OnlyAFullQueueThatRejectsMessagesRefusesWritesAndIsNoOutage) {
+  const auto refuses = [](int ready, const std::string& arguments) {
+    const auto queue = quorum_queue(fmt::format(
+        R"("messages":{0},"messages_ready":{0},"messages_unacknowledged":0,"message_bytes_ready":{0}00,"arguments":{{{1}}})",
+        ready, arguments));
+    const TextCluster single(kRabbitmq, {broker(queue)}, kUser);
+    EXPECT_FALSE(single.value("quorumwatch_service_outage_seconds"));
+    return single.value("quorumwatch_service_up", "operation", "write") == 0;
+  };
+  EXPECT_TRUE(refuses(20, R"("x-max-length":20,"x-overflow":"reject-publish")"));
+  EXPECT_TRUE(refuses(20, R"("x-max-length-bytes":2050,"x-overflow":"reject-publish-dlx")"));
+  EXPECT_FALSE(refuses(15, R"("x-max-length":20,"x-max-length-bytes":2050,"x-overflow":"reject-publish")"));
+  EXPECT_FALSE(refuses(20, R"("x-max-length":20)"));
+}
+
+TEST(Rabbitmq, ChannelsWithUnconfirmedMessagesWaitUntilOneIsConfirmed) {
+  const std::string totals = "GET /api/overview?columns=message_stats,queue_totals.messages HTTP/1.1";
+  auto node = broker("");
+  node[totals] = http(R"({"message_stats":{"publish":12,"confirm":10}})");
+  node["GET /api/channels"] =
+      http(R"({"items":[{"messages_unconfirmed":1},{"messages_unconfirmed":1},{"messages_unconfirmed":0}]})");
+  TextCluster single(kRabbitmq, {node}, kUser);
+  single.run_round();
+  EXPECT_EQ(single.round().facts->pending_work.at(0).waiting, 2U);
+  single.member(0)[totals] = http(R"({"message_stats":{"publish":13,"confirm":11}})");
+  single.run_round();
+  EXPECT_EQ(single.round().facts->pending_work.at(0).waiting, 0U);
+}
+
+TEST(Rabbitmq, AUserAtItsConnectionLimitIsNoOutage) {
+  auto node = broker("");
+  node["GET /api/user-limits HTTP/1.1"] =
+      http(R"([{"user":"app","value":{"max-connections":2}},{"user":"u","value":{"max-connections":1}}])");
+  node["GET /api/connections/username/app"] = node["GET /api/connections/username/u"] = http("[{},{}]");
+  const TextCluster single(kRabbitmq, {node}, kUser);
+  EXPECT_EQ(single.value("quorumwatch_service_up", "operation", "read"), 0);
+  EXPECT_THAT(single.round().facts->service.back().reason, HasSubstr("the user app"));
+  EXPECT_FALSE(single.value("quorumwatch_service_outage_seconds"));
+}
+
+TEST(Rabbitmq, ARunbookGetsTheVirtualHostOfAQueueWithASlash) {
+  const TextCluster single(
+      kRabbitmq, {broker(R"({"name":"orders/new","vhost":"/","node":"a","type":"classic"})")}, kUser);
+  const RunbookSubject subject{.labels = {{"topic", "orders/new"}},
+                               .round = RoundPtr(RoundPtr(), &single.round())};
+  RunbookVariables variables("$RABBITMQ_VHOST $RABBITMQ_QUEUE", subject);
+  kRabbitmq.runbook_variables(variables);
+  EXPECT_THAT(variables.take().connection,
+              testing::AllOf(HasSubstr("RABBITMQ_VHOST='/'"), HasSubstr("RABBITMQ_QUEUE='orders/new'")));
 }
 
 }  // namespace
