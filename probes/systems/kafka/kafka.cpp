@@ -18,6 +18,7 @@
 #include "probes/common/listings/listing_pace.hpp"
 #include "probes/common/members/optional_part.hpp"
 #include "probes/common/members/quorums.hpp"
+#include "probes/common/members/remembered_members.hpp"
 #include "probes/common/readings.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/check_result.hpp"
@@ -30,6 +31,7 @@
 #include "probes/systems/kafka/kafka_listing.hpp"
 #include "probes/systems/kafka/kafka_named_controller.hpp"
 #include "probes/systems/kafka/kafka_options.hpp"
+#include "probes/systems/kafka/kafka_quorum_check.hpp"
 #include "probes/systems/kafka/kafka_reads.hpp"
 #include "probes/systems/kafka/kafka_reassignments.hpp"
 #include "probes/systems/kafka/kafka_voters.hpp"
@@ -67,6 +69,12 @@ Task<Result<void>> check_kafka_connection(std::shared_ptr<KafkaConnection> conne
   co_return opened;
 }
 
+std::vector<std::string> print_addresses(const std::vector<net::HostPort>& addresses) {
+  std::vector<std::string> out;
+  for (const auto& address : addresses) out.push_back(address.print());
+  return out;
+}
+
 class Kafka final : public Probe {
  public:
   Kafka(const ProbeContext& context, const KafkaOptions& options, std::shared_ptr<net::TlsContext> tls,
@@ -85,6 +93,8 @@ class Kafka final : public Probe {
         brokers_(access_, options.bootstrap_at),
         listing_(context, access_, options.groups, options.topics),
         broker_names_(context, "brokers"),
+        remembered_(context, print_addresses(bootstrap_)),
+        quorum_check_(context, access_),
         controllers_(access_, options.controllers_at, options.quorum_fetch_timeout, context.memory),
         connection_check_(context, ConnectionCheck::pace(access_.tls || !access_.login->mechanism.empty()),
                           [this](const Facts&, const std::string& name) { return leads_partitions(name); }) {
@@ -106,6 +116,7 @@ class Kafka final : public Probe {
       co_await reads.query(question.reads, facts, deadline);
       co_return facts;
     }
+    if (question.only.empty()) co_await recall_brokers();
     if (question.only.empty()) cluster_.plan_risks(question.risks, question.fresh_since);
     fewest_brokers_ = SIZE_MAX;
     checks_visibility_ = question.risks && (!sees_all_topics_ || question.fresh_since);
@@ -121,8 +132,11 @@ class Kafka final : public Probe {
         co_await broker_names_.load();
         brokers_.recall_names(broker_names_.values());
         broker_names_.save(facts);
+        recalled_.clear();
+        remembered_.remember(advertised_addresses(), facts);
         co_await read_events(facts, deadline);
       }
+      if (controllers_.empty() && zookeeper_.empty()) co_await quorum_check_.run(brokers_, facts);
       if (question.risks) {
         co_await add_risks(facts);
         co_await add_metadata_quorum(question, facts, deadline);
@@ -165,6 +179,14 @@ class Kafka final : public Probe {
     KafkaWriteCheck write_check;
     bool started = false;
   };
+
+  Task<void> recall_brokers() {
+    const auto names = co_await remembered_.recall();
+    for (const auto& name : names) {
+      const auto address = net::HostPort::parse(name);
+      if (address && std::ranges::count(bootstrap_, *address) == 0) recalled_.push_back(*address);
+    }
+  }
 
   /// A broker has no round trip if it is throttling us or has just come back. A bootstrap address does not
   /// count.
@@ -314,7 +336,7 @@ class Kafka final : public Probe {
       // In every round, because a kept canary still reads the tokens of the previous probe.
       if (access_.login->uses_token()) canary_->use_tokens(access_.login->token_reader());
       // librdkafka cannot resolve the names of discovered Pods, but it can resolve what brokers advertise.
-      if (finds_bootstrap_) canary_->use_brokers(advertised_addresses());
+      if (finds_bootstrap_ || was_recalled_) canary_->use_brokers(advertised_addresses());
       // Not in the first look: `check` makes the target and `once` asks a single time, and neither is to
       // write.
       if (cluster_.round() > 1 && !std::exchange(canary_->started, true)) canary_->start();
@@ -584,7 +606,7 @@ class Kafka final : public Probe {
   }
 
   /// Where the broker that was asked with the greeting has not told the metadata: the other ones, then the
-  /// bootstrap addresses.
+  /// bootstrap addresses, then the brokers of an earlier run.
   Task<void> find_metadata(Facts& facts, SteadyTime deadline) {
     for (auto* broker : brokers_.well(cluster_.round())) {
       if (cluster_.is_fresh()) co_return;
@@ -592,11 +614,16 @@ class Kafka final : public Probe {
       if (broker->connection.is_open()) co_await ask_metadata(*broker, share);
     }
     std::vector<Unanswered> troubles;
-    for (std::size_t i = 0; i < bootstrap_.size() && !cluster_.is_fresh(); ++i) {
-      const std::size_t left = bootstrap_.size() - i;
+    auto addresses = bootstrap_;
+    addresses.insert(addresses.end(), recalled_.begin(), recalled_.end());
+    for (std::size_t i = 0; i < addresses.size() && !cluster_.is_fresh(); ++i) {
+      const std::size_t left = addresses.size() - i;
       const SteadyTime share = part(deadline, left == 1 ? 100 : 50);
-      co_await ask_bootstrap(bootstrap_[i], troubles, share);
+      co_await ask_bootstrap(addresses[i], troubles, share);
+      if (cluster_.is_fresh() && i >= bootstrap_.size()) was_recalled_ = true;
     }
+    // Brokers that hang use up the time, so the next round begins with another one.
+    if (!recalled_.empty()) std::ranges::rotate(recalled_, recalled_.begin() + 1);
     // One that is known as a broker by now speaks for itself.
     for (auto& trouble : troubles) {
       const bool known = std::ranges::any_of(
@@ -642,6 +669,10 @@ class Kafka final : public Probe {
   bool lists_in_background_ = false;  ///< since a large listing ran out of time
   bool is_large_ = false;
   Bookmarks broker_names_;
+  RememberedMembers remembered_;
+  std::vector<net::HostPort> recalled_;  ///< brokers of an earlier run, until the metadata has been read
+  bool was_recalled_ = false;  ///< the metadata came from one of them, and from no bootstrap address
+  KafkaQuorumCheck quorum_check_;
   KafkaNamedController named_controller_;
   KafkaReassignments reassignments_;
   KafkaControllers controllers_;
@@ -751,7 +782,8 @@ const ProbeKind kKafka{
         "Describe on the "
         "cluster, topics and groups; DescribeConfigs on topics adds retention and min.insync.replicas). "
         "Fetch, if it is unclear whether the remaining offsets contain a message (optional ACL: Read on "
-        "topics). Controllers: DescribeQuorum (ACL: Describe on the cluster), and an empty Fetch, which may "
+        "topics). DescribeQuorum, if no controllers are listed. Controllers: DescribeQuorum (ACL: Describe "
+        "on the cluster), and an empty Fetch, which may "
         "be denied.",
     .metrics = families(),
     .read = &read,
