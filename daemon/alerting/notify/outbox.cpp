@@ -9,6 +9,9 @@
 namespace qw::notify {
 namespace {
 
+/// Enough for the first probe rounds and an evaluation. Alertmanager keeps the alert for much longer.
+constexpr Nanoseconds kRestoredWait = std::chrono::seconds(15);
+
 /// After the last failed request. It covers that request's timeout, so later probes use the repaired network.
 constexpr Nanoseconds kReconnected = std::chrono::seconds(20);
 
@@ -73,6 +76,14 @@ void Outbox::update(const std::vector<AlertPtr>& alerts, SteadyTime now, WallTim
                   alert,
                   Entry{.alert = alert, .due = now, .since = began(*alert, now, wall), .number = ++arrivals_})
               .first;
+      // The saved state may be older than a resolution that was sent. An alert about data does not wait,
+      // because it may be undelivered, and no probe can find it again.
+      const auto& checks = options_.backlog;
+      if (!alert->ends_at && checks.is_unprobed && checks.is_unprobed(alert->labels) &&
+          !checks.is_about_data(alert->labels)) {
+        found->second.is_restored = true;
+        found->second.due = now + kRestoredWait;
+      }
     } else {
       take_over(found->second, alert, now);
     }
@@ -80,6 +91,7 @@ void Outbox::update(const std::vector<AlertPtr>& alerts, SteadyTime now, WallTim
   }
   for (auto& [key, entry] : entries_) {
     if (!entry.listed && fires(entry)) resolve(entry, now, wall);
+    if (entry.is_restored) release_restored(entry, now);
     entry.is_over = fires(entry) && entry.postponed_until && entry.said != Said::firing &&
                     options_.backlog.is_over && options_.backlog.is_over(entry.alert->labels);
   }
@@ -140,7 +152,8 @@ void Outbox::take_over(Entry& entry, const AlertPtr& alert, SteadyTime now) {
   if (alert->ends_at && now < entry.fires_until) return;
   const bool same_state = entry.alert->ends_at.has_value() == alert->ends_at.has_value();
   const bool same = entry.alert == alert || *entry.alert == *alert;
-  if (!same && has_urgent_text(*alert, *entry.alert) && !entry.is_settling) entry.due = now;
+  if (!same && has_urgent_text(*alert, *entry.alert) && !entry.is_settling && !entry.is_restored)
+    entry.due = now;
   if (!same) entry.alert = alert;
   entry.has_unsent_text = entry.has_unsent_text || !same;
   if (same_state) return;
@@ -274,6 +287,14 @@ void Outbox::postpone(Entry& entry, SteadyTime until, SteadyTime now) const {
   if (!is_failing_) entry.is_postponement_final = true;
   entry.due = std::max(now, entry.postponed_until.value_or(now));
   entry.is_settling = now < entry.due;
+}
+
+void Outbox::release_restored(Entry& entry, SteadyTime now) const {
+  if (fires(entry) && entry.said == Said::nothing && !entry.postponed_until) {
+    if (!options_.backlog.is_confirmed(entry.alert->labels)) return;
+    entry.due = std::min(entry.due, now);
+  }
+  entry.is_restored = false;
 }
 
 void Outbox::check_backlog(SteadyTime now) {

@@ -24,6 +24,10 @@ struct BacklogChecks {
   std::function<bool(const Labels&, SteadyTime)> has_outage_since;
   /// Whether the alert still fires only because its problem may recur. May be null.
   std::function<bool(const Labels&)> is_over = nullptr;
+  /// Whether the alert's target has had no probe round yet, so that the alert is from an earlier run.
+  std::function<bool(const Labels&)> is_unprobed = nullptr;
+  /// Whether a probe round has found the alert's problem. Set both of these or neither.
+  std::function<bool(const Labels&)> is_confirmed = nullptr;
 };
 
 /// What one Alertmanager still has to hear. It is a state, not a queue: for each alert it knows what that
@@ -111,6 +115,7 @@ class Outbox {
     std::optional<SteadyTime> postponed_until = std::nullopt;
     bool is_postponement_final = false;  ///< further failures do not extend it
     bool has_unsent_text = false;
+    bool is_restored = false;   ///< it fires, and waits for a probe round to confirm that
     bool was_accepted = false;  ///< as firing, and no resolution was acknowledged since
     bool is_over = false;       ///< it was postponed, and its problem has ended since
   };
@@ -130,6 +135,7 @@ class Outbox {
   bool is_done(const Entry& entry, SteadyTime now) const;
   void refresh_related(SteadyTime now);
   void postpone(Entry& entry, SteadyTime until, SteadyTime now) const;
+  void release_restored(Entry& entry, SteadyTime now) const;
   void check_backlog(SteadyTime now);
   void take_over(Entry& entry, const AlertPtr& alert, SteadyTime now);
   void resolve(Entry& entry, SteadyTime now, WallTime wall);

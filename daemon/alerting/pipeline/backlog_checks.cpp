@@ -51,6 +51,19 @@ notify::BacklogChecks backlog_checks(const Pipeline& pipeline) {
   checks.is_over = [&pipeline](const Labels& alert) {
     return is_alert_over(pipeline.engine().verdict().problems_of(target_of(alert)), alert.get("alertname"));
   };
+  checks.is_unprobed = [&pipeline](const Labels& alert) {
+    const auto target = target_of(alert);
+    return !target.name.empty() && !pipeline.series().last_round(target);
+  };
+  checks.is_confirmed = [&pipeline](const Labels& alert) {
+    const auto target = target_of(alert);
+    return pipeline.series().last_round(target) &&
+           std::ranges::any_of(pipeline.engine().verdict().problems_of(target),
+                               [&](const health::Problem& problem) {
+                                 return problem.code->alert == alert.get("alertname") &&
+                                        problem.state == health::State::failing;
+                               });
+  };
   return checks;
 }
 

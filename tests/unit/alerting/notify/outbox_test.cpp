@@ -486,6 +486,31 @@ class BacklogTest : public OutboxTest {
   SteadyTime outage_seen = kStart;
 };
 
+class RestoredTest : public OutboxTest {
+ protected:
+  RestoredTest() {
+    Outbox::Options options;
+    options.backlog.is_about_data = [](const Labels& labels) { return labels.get("alertname") == "split"; };
+    options.backlog.is_unprobed = [](const Labels&) { return true; };
+    options.backlog.is_confirmed = [this](const Labels& labels) {
+      return labels.get("alertname") == confirmed;
+    };
+    outbox = Outbox(options);
+  }
+  std::string confirmed;
+};
+
+TEST_F(RestoredTest, AnAlertWaitsForAProbeUnlessItIsAboutData) {
+  update({alert("split"), alert("stale"), alert("down"), alert("unknown")});
+  EXPECT_EQ(deliver(), "split fires");
+  now += 2s;
+  confirmed = "down";
+  update({alert("split"), alert("stale", /*ended=*/true), alert("down"), alert("unknown")});
+  EXPECT_EQ(deliver(), "down fires, stale ended");
+  now += 13s;
+  EXPECT_EQ(deliver(), "unknown fires");
+}
+
 TEST_F(BacklogTest, DoesNotWaitIfOnlyAlertmanagerWasDown) {
   update({alert("down")});
   outbox.note_failure(now, false);
