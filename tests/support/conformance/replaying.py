@@ -113,8 +113,33 @@ class Replayed:
         """The simulated time of the last round before a real time."""
         return self.rounds[max(0, bisect.bisect(self.rounds, (real,)) - 1)][1]
 
+    def real_time_of(self, simulated: float) -> float:
+        """The real time of the first round at or after a simulated time."""
+        return next((real for real, time in self.rounds if time >= simulated), self.rounds[-1][0])
+
     def firing_at(self, real):
         return [alert for alert in self.alerts if alert.start <= self.time_of(real) < alert.end]
+
+
+def with_restarts(recording: str, times: list[float]) -> str:
+    """The recording of a daemon that restarted before the first probe round after each of these real times.
+
+    Its signals lose their history, and its saved state is restored. The probes report what they did without the restart."""
+    pending, lines, first_round = sorted(times), [], 1
+    for line in recording.split("\n"):
+        head = re.match(r"(round .*?\bnumber=)(\d+)( .*?\bat=(\d+).*)", line)
+        if not head:
+            lines.append(line)
+            continue
+        number, at = int(head[2]), int(head[4])
+        if number == 1:
+            first_round = 1
+        if pending and pending[0] < at / 1e9:
+            pending = [time for time in pending if time >= at / 1e9]
+            lines += ["quorumwatch-recording 1", f"run began={at} version=restarted"]
+            first_round = number
+        lines.append(f"{head[1]}{number - first_round + 1}{head[3]}")
+    return "\n".join(lines)
 
 
 def in_simulated_time(cell, recording, slowdown, overrides=None):

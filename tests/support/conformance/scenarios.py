@@ -2,6 +2,7 @@
 
 import math
 import re
+from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 
@@ -192,7 +193,7 @@ def problems(cell):
         found += _late_page(cell)
     if scenario.reports_fault:
         fresh = replaying.in_simulated_time(cell, cell.fresh, scenario.slowdown)
-        found += _missed_alerts(cell, watched)
+        found += _missed_alerts(cell, watched) + _changes_by_restarts(cell, watched)
         found += [f"without stored state, {problem}" for problem in _false_alerts(cell, fresh.alerts)]
         if not any(reports_fault_without_state(alert, cell) for alert in fresh.firing_at(cell.repaired)):
             found.append(f"without stored state, the expected alert is missing; fired: {fresh.alerts}")
@@ -257,6 +258,35 @@ def _false_alerts(cell, alerts):
         if scenario.no_alerts
         or (alert.severity == "critical" and not scenario.may_page and not _is_true_lag(alert, cell))
         or (alert.name == "SplitBrain" and not cell.split_brain)
+    ]
+
+
+def _changes_by_restarts(cell, watched: replaying.Replayed) -> list[str]:
+    """Restarts the daemon while the first alert about the fault is waiting, and again as soon as it fires."""
+    reports_fault = SCENARIOS[cell.scenario].reports_fault
+    start = min((alert.start for alert in watched.alerts if reports_fault(alert, cell)), default=None)
+    if start is None:
+        return []
+    # The table of alerts has whole seconds.
+    fired = watched.real_time_of(start + 1)
+    # The daemon does not store its count of a member's restarts, and the recorded loop ends after three.
+    times = [fired] if reports_fault is _reports_restarts else [(cell.broken + fired) / 2, fired]
+    recording = replaying.with_restarts(cell.watched, times)
+    restarted = replaying.in_simulated_time(cell, recording, SCENARIOS[cell.scenario].slowdown)
+
+    def notifications(replayed: replaying.Replayed) -> Counter[str]:
+        """An alert that resolves and fires again counts twice."""
+        return Counter(
+            repr(alert) for alert in replayed.alerts if alert.severity == "critical" or reports_fault(alert, cell)
+        )
+
+    def firing(replayed: replaying.Replayed) -> set[str]:
+        return {repr(alert) for alert in replayed.firing_at(cell.repaired)} & set(notifications(watched))
+
+    return [
+        *(f"restarts of the daemon add {alert}" for alert in notifications(restarted) - notifications(watched)),
+        *(f"restarts of the daemon withhold {alert}" for alert in notifications(watched) - notifications(restarted)),
+        *(f"restarts of the daemon resolve {alert}" for alert in firing(watched) - firing(restarted)),
     ]
 
 
