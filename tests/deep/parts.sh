@@ -132,6 +132,7 @@ deep_long() {
   might "node daemons" tests/deep/node_daemons
   might "a fleet of ten daemons" tests/bench/fleet
   might "rare faults" tests/deep/rare_faults
+  might "faults of brokers" tests/deep/broker_faults
   might "times between members" tests/deep/member_rtt
   might "a quiet mesh" tests/deep/quiet_mesh
   might "lag without a leader" tests/deep/replica_lag
