@@ -9,6 +9,7 @@
 #include "probes/host/wire/proc_storage.hpp"
 #include "probes/systems/nats/wire/nats_client.hpp"
 #include "probes/systems/rabbitmq/wire/rabbitmq_reply.hpp"
+#include "probes/systems/redis/wire/redis_clients.hpp"
 #include "probes/systems/redis/wire/redis_storage.hpp"
 #include "probes/systems/zookeeper/wire/zookeeper_session.hpp"
 
@@ -23,6 +24,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static_cast<void>(wire::parse_rabbitmq_routed(text));
   static_cast<void>(wire::parse_rabbitmq_connection_limits(text));
   static_cast<void>(wire::read_redis_storage(text));
+  if (const auto blocked = wire::read_redis_blocked_clients(text); blocked.without_timeout > blocked.all)
+    std::abort();
   static_cast<void>(wire::parse_mounts(text));
   static_cast<void>(wire::parse_disk_activity(text));
   static_cast<void>(wire::parse_oom_kills(text));

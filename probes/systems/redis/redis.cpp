@@ -16,6 +16,7 @@
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/login/aws_tokens.hpp"
 #include "probes/common/members/check_reserve.hpp"
+#include "probes/common/members/remembered_members.hpp"
 #include "probes/common/runbook_sides.hpp"
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/connection_check.hpp"
@@ -80,6 +81,8 @@ class RedisProbe final : public Probe {
   Server& node_named(const std::string& name) { return *std::ranges::find(nodes_, name, &Server::name); }
   void add_node(const net::HostPort& address);
   std::vector<std::string> follow_cluster();
+  Task<void> recall_nodes(const std::vector<RedisResponse>& responses);
+  void remember_nodes(Facts& facts);
   RedisLocks::Master master_of(std::string_view key, const Facts& facts);
   RedisLocks::Master master_of_queue(std::string_view type, const RedisKey& key, Facts& facts);
   bool reads_messages() const {
@@ -107,6 +110,7 @@ class RedisProbe final : public Probe {
   RedisGroup group_;
   WriteCheck write_check_;
   ConnectionCheck connection_check_;
+  RememberedMembers remembered_;
   RedisCluster& cluster_ = kept_->cluster;
   bool has_polled_ = false;
   std::set<net::HostPort> found_;  ///< those of `nodes_` that the cluster named
@@ -155,7 +159,8 @@ RedisProbe::RedisProbe(const ProbeContext& context, const RedisOptions& options,
       kept_(context.memory.keep<RedisTargetState>("", context, options)),
       group_(group_of(options), kept_->group_memory),
       write_check_(context, options.write_check),
-      connection_check_(context, ConnectionCheck::pace(tls != nullptr), &ConnectionCheck::is_leader) {
+      connection_check_(context, ConnectionCheck::pace(tls != nullptr), &ConnectionCheck::is_leader),
+      remembered_(context, group_of(options).members) {
   for (const auto& address : options.nodes) add_node(address);
   follow_cluster();  // holds the state of discovered nodes before the previous probe releases it
   for (const auto& address : options.sentinel_nodes) {
@@ -183,6 +188,7 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
   bool complete = true;
   if (!second_look) {
     cluster_.learn(said, clock_.steady());
+    co_await recall_nodes(said);
     auto found = follow_cluster();
     complete = found.empty() || clock_.steady() < soon;
     if (!found.empty() && complete) {
@@ -207,6 +213,7 @@ Task<Result<Facts>> RedisProbe::ask(Question question, SteadyTime deadline) {
   if (!second_look && !options_.finds_sentinels)
     warn_of_unlisted_sentinels(said, options_.sentinel_nodes.size(), facts);
   if (!second_look) co_await check_service(said, facts, deadline);
+  if (!second_look) remember_nodes(facts);
   co_return facts;
 }
 
@@ -304,6 +311,40 @@ void RedisProbe::add_node(const net::HostPort& address) {
                                                      {options_.username, options_.password.value, tokens_})});
   nodes_.back().writes = kept_->group_memory.keep<RedisWrites>(address.print());
   if (reads_messages()) nodes_.back().connection.allow_large_replies();
+}
+
+/// The stored addresses are used only while no configured member can name the current ones.
+Task<void> RedisProbe::recall_nodes(const std::vector<RedisResponse>& responses) {
+  const auto stored = co_await remembered_.recall();
+  if (cluster_.has_listing() || kept_->directory.has_listing()) co_return;
+  const auto is_configured_and_up = [this](const RedisResponse& response) {
+    const auto* node = std::get_if<RedisNodeState>(&response);
+    return node != nullptr && !node->loading &&
+           std::ranges::count(options_.nodes, node->member, &net::HostPort::print) > 0;
+  };
+  // A member that responds without a listing is no longer part of a cluster.
+  if (std::ranges::any_of(responses, is_configured_and_up)) {
+    cluster_.recall({});
+    co_return;
+  }
+  std::set<net::HostPort> nodes;
+  for (const auto& text : stored) {
+    if (const auto address = net::HostPort::parse(text)) nodes.insert(*address);
+  }
+  if (nodes.empty()) co_return;
+  if (options_.only_sentinels) {
+    kept_->directory.recall(std::move(nodes));
+  } else {
+    cluster_.recall(std::move(nodes));
+  }
+}
+
+void RedisProbe::remember_nodes(Facts& facts) {
+  if (facts.claims.empty() || (!cluster_.has_listing() && !kept_->directory.has_listing())) return;
+  std::vector<std::string> addresses;
+  addresses.reserve(found_.size());
+  for (const auto& address : found_) addresses.push_back(address.print());
+  remembered_.remember(addresses, facts);
 }
 
 /// Makes the nodes that the cluster has now the ones that are asked, and returns those that are new.

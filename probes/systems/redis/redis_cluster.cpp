@@ -131,6 +131,13 @@ void RedisCluster::observe_list(const std::string& member, Report report,
   known = std::move(report);
 }
 
+void RedisCluster::recall(std::set<net::HostPort> nodes) {
+  if (has_listing() || shards_ == Shards::given) return;
+  found_ = std::move(nodes);
+  // Nodes are discovered only for a whole cluster.
+  stays_whole_ = !found_.empty();
+}
+
 void RedisCluster::learn(std::span<const RedisResponse> responses, SteadyTime now) {
   if (now >= next_try_) refusal_.reset();
   if (directory_.empty()) return;

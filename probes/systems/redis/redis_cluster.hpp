@@ -31,6 +31,11 @@ class RedisCluster {
   /// Combines the reports of one poll.
   void learn(std::span<const RedisResponse> responses, SteadyTime now);
 
+  /// Whether any node has listed the cluster's nodes.
+  bool has_listing() const { return !directory_.empty(); }
+  /// Takes the nodes that were discovered before a restart as found(), until a node lists the current ones.
+  void recall(std::set<net::HostPort> nodes);
+
   /// Whether its shards are scopes. It stays so, unless the only reason is that no slots are assigned.
   bool is_whole() const { return whole_; }
   /// The nodes to probe in addition to the configured members.

@@ -18,6 +18,7 @@ void add_listed_node(const wire::SentinelMaster& node, std::set<net::HostPort>& 
 
 void RedisDirectory::update(const std::string& sentinel, const wire::SentinelMaster& master,
                             const wire::RespValue& replicas) {
+  recalled_.clear();
   auto& listing = listings_[sentinel];
   // Replicas are described like masters.
   const auto listed = wire::read_sentinel_masters(replicas);
@@ -28,6 +29,7 @@ void RedisDirectory::update(const std::string& sentinel, const wire::SentinelMas
 }
 
 std::set<net::HostPort> RedisDirectory::nodes() const {
+  if (listings_.empty()) return recalled_;
   // The master of a Sentinel that belongs to another cluster would look like a split brain.
   std::map<std::string_view, unsigned> votes;
   for (const auto& [sentinel, listing] : listings_) ++votes[listing.master_name];

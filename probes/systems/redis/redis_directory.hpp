@@ -3,6 +3,7 @@
 #include <set>
 #include <span>
 #include <string>
+#include <utility>
 
 #include "daemon/core/net/address.hpp"
 #include "probes/systems/redis/wire/redis_reply.hpp"
@@ -17,6 +18,10 @@ class RedisDirectory {
               const wire::RespValue& replicas);
   /// The nodes that any Sentinel listed last. In a partition, each side may know other nodes.
   std::set<net::HostPort> nodes() const;
+  bool has_listing() const { return !listings_.empty(); }
+  /// Takes the nodes that were discovered before a restart as nodes(), until a Sentinel lists the current
+  /// ones.
+  void recall(std::set<net::HostPort> nodes) { recalled_ = std::move(nodes); }
   void keep_only(std::span<const net::HostPort> sentinels);
 
  private:
@@ -25,6 +30,7 @@ class RedisDirectory {
     std::set<net::HostPort> nodes;
   };
   std::map<std::string, Listing> listings_;  ///< by Sentinel
+  std::set<net::HostPort> recalled_;
 };
 
 }  // namespace qw::probes

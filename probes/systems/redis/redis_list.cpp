@@ -57,6 +57,15 @@ Task<void> RedisList::query(std::string member, RedisConnection& master, Facts& 
             fmt::format("the list {} is not monitored: {}", key_.name(), backlog.error().message())));
     co_return;
   }
+  has_existed_ = has_existed_ || backlog->waiting > 0;
+  // Redis deletes an empty list, so the key may be misspelt. Fast workers also keep a list from appearing.
+  if (!has_existed_) {
+    into.warnings.push_back(hint(fmt::format(
+        "the backlog of the list {} is unknown, because its key has not existed at any probe: check the "
+        "name and the database, unless workers take every job at once",
+        key_.name())));
+    co_return;
+  }
   backlog->member = std::move(member);
   if (!options_.worked.wants(backlog->topic)) {
     backlog->use = QueueUse::parking;
@@ -100,6 +109,7 @@ Result<Backlog> RedisList::read(const RedisExchange& replies) {
 
 void RedisList::restore() {
   const auto& stored = bookmarks_.values();
+  has_existed_ = has_existed_ || !stored.empty();
   const auto number = [&stored](const std::string& key) {
     return stored.contains(key) ? parse_uint64(stored.at(key)).value_or(0) : 0;
   };
@@ -111,11 +121,11 @@ void RedisList::restore() {
   ends_since_.fill(moved_.at);
 }
 
-/// Only a list that has stopped is stored, so that a busy one causes no writes.
+/// The elements are stored only for a list that has stopped, so that a busy one causes no writes.
 void RedisList::store(Nanoseconds unmoved) {
   constexpr Nanoseconds kStoreAfter = std::chrono::seconds(30);
   auto& stored = bookmarks_.values();
-  stored.clear();
+  stored = {{"existed", "1"}};
   if (unmoved < std::min(kStoreAfter, options_.detail.window)) return;
   const auto since = std::chrono::ceil<std::chrono::seconds>(moved_.at.time_since_epoch());
   stored = {{"length", std::to_string(moved_.length)},

@@ -31,6 +31,7 @@ class RedisList {
   RedisKey key_;
   QueueOptions options_;
   Bookmarks bookmarks_;
+  bool has_existed_ = false;
   Snapshot last_;
   Snapshot moved_;  ///< at the last progress, or when the list was first seen with elements
   std::array<WallTime, 2> ends_since_{};

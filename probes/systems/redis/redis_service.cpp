@@ -71,22 +71,28 @@ void RedisService::add_history(const RedisNodeState& node, const wire::RedisStor
                                bool has_restarted, Master& master, Facts& into) {
   constexpr std::uint64_t kKeysOfData = 32;
   constexpr std::uint64_t kRecentStartSeconds = 600;
-  if (storage.evicts || node.info.clustered || !storage.loaded_keys) return;
+  if (storage.is_cache || !storage.loaded_keys) return;
+  // A policy such as volatile-lru makes a cache of only the keys that expire.
+  const auto keys = storage.keys - (storage.evicts ? std::min(storage.keys, storage.expiring_keys) : 0);
   const bool has_started_empty = storage.loaded_keys == 0U && node.info.replid2.empty() &&
                                  node.info.uptime_seconds.value_or(kRecentStartSeconds) < kRecentStartSeconds;
   // Clients may already have written again. Keys from an AOF do not count as loaded.
-  const bool is_new_data = storage.has_aof ? storage.keys == 0 : has_restarted || storage.keys < kKeysOfData;
+  const bool is_new_data = storage.has_aof ? storage.keys == 0 : has_restarted || keys < kKeysOfData;
   const bool keeps_data =
       storage.has_aof || storage.has_saved || storage.loaded_keys > 0U || !node.info.replicas.empty();
+  const auto claim = std::ranges::find(into.claims, node.member, &LeadershipClaim::member);
+  DataHistory history{.member = node.member, .scope = claim->scope, .position = 0};
   if (has_started_empty && is_new_data && !master.has_held_data) {
-    into.histories.push_back({.member = node.member, .position = 0});
-  } else if (keeps_data && storage.keys >= kKeysOfData) {
-    into.histories.push_back({.member = node.member, .position = kKeysOfData});
-  } else if (keeps_data && master.has_held_data && storage.keys == 0) {
+    into.histories.push_back(std::move(history));
+  } else if (keeps_data && keys >= kKeysOfData) {
+    history.position = kKeysOfData;
+    into.histories.push_back(std::move(history));
+  } else if (keeps_data && master.has_held_data && keys == 0) {
     // The keys were consumed or have expired, so the master may start empty from now on.
-    into.histories.push_back({.member = node.member, .position = 0, .resettable = true});
+    history.resettable = true;
+    into.histories.push_back(std::move(history));
   }
-  master.has_held_data = master.has_held_data || storage.keys >= kKeysOfData;
+  master.has_held_data = master.has_held_data || keys >= kKeysOfData;
 }
 
 Task<CheckResult> RedisService::query_storage(const Poll* poll, std::string member, SteadyTime deadline) {
@@ -107,6 +113,7 @@ Task<CheckResult> RedisService::query_storage(const Poll* poll, std::string memb
   auto& master = masters_[member];
   const bool has_restarted = !master.run_id.empty() && master.run_id != node.info.run_id;
   if (master.run_id != node.info.run_id) master = {.run_id = node.info.run_id};
+  master.pauses.observe_summary(wire::read_redis_blocked_clients(info));
   add_history(node, storage, has_restarted, master, *poll->facts);
   master.last_full_syncs = storage.full_syncs;
   if (!master.first_full_syncs) master.first_full_syncs = storage.full_syncs;
@@ -192,10 +199,16 @@ Task<void> RedisService::add_facts(std::span<const RedisResponse> responses, Con
   if (masters_.size() > kMaxMasters) masters_.clear();
   co_await storage_.run(std::move(with_info), std::bind_front(&RedisService::query_storage, this, &poll),
                         into, deadline);
+  std::size_t observed = 0;
   for (const auto& [member, node] : poll.masters) {
-    if (const auto known = masters_.find(member); known != masters_.end())
-      add_resync_hints(member, known->second, into);
+    const auto known = masters_.find(member);
+    if (known == masters_.end() || node->info_refused) continue;
+    add_resync_hints(member, known->second, into);
+    auto& pauses = known->second.pauses;
+    co_await pauses.add_facts(*node, poll.connection_of(member), into, deadline);
+    if (pauses.is_observable()) ++observed;
   }
+  into.traits.observes_writes = observed > 0 && observed == poll.masters.size();
   co_await refused_writes_.add_facts(responses, &poll.connection_of, into, deadline);
 }
 

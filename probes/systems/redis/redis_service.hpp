@@ -7,6 +7,7 @@
 
 #include "probes/common/service/periodic_evidence.hpp"
 #include "probes/systems/redis/redis_answers.hpp"
+#include "probes/systems/redis/redis_paused_writes.hpp"
 #include "probes/systems/redis/redis_refused_writes.hpp"
 #include "probes/systems/redis/wire/redis_storage.hpp"
 
@@ -30,6 +31,7 @@ class RedisService {
     bool has_held_data = false;  ///< during this run
     /// The full synchronizations when a replica was first seen without its link, and at the last reading.
     std::optional<std::uint64_t> first_full_syncs = {}, last_full_syncs = {};
+    RedisPausedWrites pauses = {};
   };
   struct Poll {
     std::map<std::string, const RedisNodeState*> masters;

@@ -61,7 +61,8 @@ class RedisQueues(Watching):
         target = printed("redis-lists", [self.address]) + "  consumer_window: 3s\n"
         target += "  consumers: [{match: db1/celery, thresholds: {consumer_lag_critical: 5s}}]\n"
         daemon = self.watch(target, interval="500ms")
-        daemon.expect_values("q_consumer_lag_messages", 0, 0)
+        daemon.expect_text("the backlog of the list db1/celery is unknown")
+        daemon.expect_values("q_consumer_lag_messages")
         daemon.expect_quiet()
 
         self.lab("kill", "worker")
@@ -71,7 +72,7 @@ class RedisQueues(Watching):
         topics = [alert["labels"]["topic"] for alert in daemon.alerts() if "topic" in alert["labels"]]
         self.assertEqual(topics, ["db1/celery"])
         self.start_worker("second-worker")
-        daemon.expect_values("q_consumer_lag_messages", 0, 0)
+        daemon.expect_values("q_consumer_lag_messages", 0)
         daemon.expect_resolved()
 
         self.redis.ask("RPUSH", "queue:default", "first")

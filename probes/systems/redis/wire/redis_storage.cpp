@@ -29,6 +29,7 @@ RedisStorage read_redis_storage(std::string_view info) {
     if (name == "mem_not_counted_for_evict") not_counted = first_redis_count(value);
     if (name == "maxmemory") limit = first_redis_count(value);
     if (name == "maxmemory_policy") out.evicts = value != "noeviction";
+    if (name == "maxmemory_policy") out.is_cache = out.evicts && !value.starts_with("volatile-");
     if (name == "errorstat_OOM") out.memory_errors = first_redis_count(value);
     if (name == "errorstat_NOREPLICAS") out.replica_errors = first_redis_count(value);
     if (name == "errorstat_READONLY") out.read_only_errors = first_redis_count(value);
@@ -37,7 +38,9 @@ RedisStorage read_redis_storage(std::string_view info) {
     if (name == "aof_enabled") out.has_aof = value == "1";
     if (name == "rdb_saves") out.has_saved = value != "0";
     if (name == "rdb_last_load_keys_loaded") out.loaded_keys = parse_uint64(value);
-    if (name.starts_with("db") && value.starts_with("keys=")) out.keys += first_redis_count(value);
+    if (!name.starts_with("db") || !value.starts_with("keys=")) continue;
+    out.keys += first_redis_count(value);
+    out.expiring_keys += first_redis_count(value.substr(value.find(',') + 1));
   }
   out.exceeds_maxmemory = limit > 0 && used - std::min(used, not_counted) > limit;
   return out;

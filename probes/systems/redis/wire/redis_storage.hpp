@@ -8,6 +8,7 @@ namespace qw::wire {
 /// From the INFO sections clients, memory, persistence, errorstats, stats and keyspace.
 struct RedisStorage {
   bool evicts = false;
+  bool is_cache = false;  ///< it may evict any key
   bool exceeds_maxmemory = false;
   std::uint64_t memory_errors = 0;     ///< OOM replies since the start; not reported before 6.2
   std::uint64_t replica_errors = 0;    ///< the same for NOREPLICAS
@@ -18,6 +19,7 @@ struct RedisStorage {
   std::optional<std::uint64_t> loaded_keys;  ///< from an RDB file or a master; since 7
   std::optional<std::uint64_t> full_syncs;   ///< that replicas have begun since the start
   std::uint64_t keys = 0;
+  std::uint64_t expiring_keys = 0;
   std::uint64_t clients = 0;      ///< without replicas
   std::uint64_t max_clients = 0;  ///< 0 before 6.2
 };

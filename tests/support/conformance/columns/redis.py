@@ -124,7 +124,7 @@ class RedisCluster(_Redis):
     setup, up = "Redis Cluster with 3 shards of 2 nodes, and a lock", "redis-cluster --down-after 3000"
     accounts, named, permission, leader_scope = ("redis", "redis-cluster"), "jobs:leader", r"cluster\|nodes", "0-5460"
     skips = {
-        "wiped": "If a Redis Cluster loses its data, `QuorumwatchSlotsUnserved` fires instead of `QuorumwatchClusterReset`."
+        "wiped": "A wiped Redis Cluster has no slots, so `tests/integration/redis/evidence_test.py` empties one shard instead."
     }
 
     def prepare(self):

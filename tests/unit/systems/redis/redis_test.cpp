@@ -858,6 +858,20 @@ TEST_F(RedisProbe, OnlyAMasterThatStartsEmptyHasLostItsData) {
   EXPECT_EQ(position("rdb_last_load_keys_loaded:0\r\n", 5), 0U);
 }
 
+TEST_F(RedisProbe, OnlyKeysThatCannotBeEvictedAreData) {
+  auto& server = serve(node(master_info()));
+  const auto has_data = [&](std::string_view policy, int expiring) {
+    server.script.replies["INFO persistence"] = bulk("rdb_last_load_keys_loaded:900\r\n");
+    server.script.replies["INFO memory"] = bulk(fmt::format("maxmemory_policy:{}\r\n", policy));
+    server.script.replies["INFO keyspace"] = bulk(fmt::format("db0:keys=900,expires={}\r\n", expiring));
+    return !ask(*make({{"members", {server.address()}}})).histories.empty();
+  };
+  EXPECT_TRUE(has_data("volatile-lru", 800));
+  EXPECT_FALSE(has_data("volatile-lru", 890));
+  EXPECT_FALSE(has_data("allkeys-lru", 0));
+  EXPECT_TRUE(has_data("noeviction", 900));
+}
+
 TEST_F(RedisProbe, AReplacedMasterThatCannotSaveIsNoSecondLeader) {
   auto& replaced = serve(node(master_info()));
   auto& promoted = serve(node(master_info()));
