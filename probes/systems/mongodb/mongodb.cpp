@@ -1,7 +1,8 @@
 // Measures the primary, elections, voters, lag and majority commits of MongoDB replica sets and shards.
 // Sends `hello` to every member, and the commands in kMongodb.asks where the user has the privileges.
-// Also reports restarts and the replica set's ID. The optional write check appends a no-op to the oplog.
-// Cannot see whether a rollback discarded client data, or the state of chunk migrations.
+// Also reports restarts, the replica set's ID, blocked writes and lost writes. The optional write check
+// appends a no-op to the oplog. Cannot see which writes a rollback discarded, or the state of chunk
+// migrations.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -21,7 +22,9 @@
 #include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/systems/mongodb/mongodb_facts.hpp"
+#include "probes/systems/mongodb/mongodb_failing_writes.hpp"
 #include "probes/systems/mongodb/mongodb_horizons.hpp"
+#include "probes/systems/mongodb/mongodb_lost_writes.hpp"
 #include "probes/systems/mongodb/mongodb_member.hpp"
 #include "probes/systems/mongodb/mongodb_options.hpp"
 #include "probes/systems/mongodb/mongodb_requirements.hpp"
@@ -46,6 +49,7 @@ class Mongodb final : public Probe {
         options_(std::move(options)),
         tls_(std::move(tls)),
         kept_(context.memory.keep<Kept>()),
+        lost_writes_(context.memory.keep<MongoLostWrites>("", context)),
         same_(options_.access, context.memory),
         write_check_(context, options_.write_check),
         connection_check_(context, ConnectionCheck::pace(/*is_costly=*/true), &ConnectionCheck::is_leader) {
@@ -84,6 +88,9 @@ class Mongodb final : public Probe {
       add_unlisted_mongo_members(replies.reports, facts.warnings);
     facts.unanswered = std::move(replies.unanswered);
     if (question.risks) add_mongo_requirements(replies.reports, kept_->facts, kept_->sharded, facts);
+    co_await lost_writes_->observe(replies.reports);
+    if (first_poll) lost_writes_->add_facts(replies.reports, facts);
+    add_failing_writes(replies.reports, first_poll, facts);
     same_.join(facts);
     if (first_poll) {
       add_mongo_service_facts(replies.reports, facts);
@@ -105,6 +112,7 @@ class Mongodb final : public Probe {
     std::unique_ptr<MongoMember> member = nullptr;
     bool configured = false;  ///< false: found through a router
     std::string set = {};     ///< its replica set, if the target is a sharded cluster
+    MongoFailingWrites writes = {};
   };
   struct Replies {
     std::set<std::string> polled;
@@ -164,6 +172,23 @@ class Mongodb final : public Probe {
     }
   }
 
+  void add_failing_writes(const std::vector<MongoReport>& reports, bool is_first_poll, Facts& into) {
+    std::size_t writable = 0, observed = 0;
+    for (const auto& report : reports) {
+      const auto found = servers_.find(report.member);
+      if (found == servers_.end()) continue;
+      // Beside other members, a standalone is a member in maintenance.
+      if (report.is_standalone() && servers_.size() > 1) continue;
+      auto& server = found->second;
+      if (is_first_poll) server.writes.observe(report, into);
+      // Only the first poll of a round reports on the service, so a reading of a later one is repeated.
+      if (server.writes.is_suspected() || (!is_first_poll && report.activity)) server.member->expire_status();
+      if (report.takes_writes()) ++writable;
+      if (server.writes.is_observed()) ++observed;
+    }
+    into.traits.observes_writes = writable > 0 && observed == writable;
+  }
+
   Task<void> check_writes(const std::vector<MongoReport>& reports, Facts& into, SteadyTime deadline) {
     auto route = mongo_write_route(reports, into);
     std::erase_if(route.members, [this](const std::string& name) { return !servers_.contains(name); });
@@ -210,6 +235,7 @@ class Mongodb final : public Probe {
   std::shared_ptr<net::TlsContext> tls_;
   std::map<std::string, Server> servers_;
   std::shared_ptr<Kept> kept_;
+  std::shared_ptr<MongoLostWrites> lost_writes_;
   SameServer same_;
   WriteCheck write_check_;
   ConnectionCheck connection_check_;
@@ -291,7 +317,8 @@ const ProbeKind kMongodb{
     .summary = "MongoDB 4.2 to 8: a replica set or a sharded cluster",
     .asks =
         "hello (no login). With the actions of the same names: replSetGetStatus in every round, "
-        "replSetGetConfig after a change, serverStatus once a minute, and getShardMap on mongos every 30 s. "
+        "replSetGetConfig after a change, serverStatus every 15 s on a primary (in every round while writes "
+        "are held up) and otherwise once a minute, and getShardMap on mongos every 30 s. "
         "The write check uses a second connection, and needs appendOplogNote, and insert and update on "
         "quorumwatch.write_check.",
     .metrics = kMongoFamilies,

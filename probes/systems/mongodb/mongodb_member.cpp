@@ -12,6 +12,7 @@ using wire::bson::Builder;
 using wire::mongodb::Code;
 
 constexpr Nanoseconds kOplogInterval = std::chrono::minutes(1);
+constexpr Nanoseconds kWriteActivityInterval = std::chrono::seconds(15);
 constexpr Nanoseconds kShardMapInterval = std::chrono::seconds(30);
 
 /// ErrorKind::rejected stands for a missing privilege, and ErrorKind::config for a missing command.
@@ -23,13 +24,27 @@ Error error_of_command(const wire::mongodb::CommandError& error) {
 }
 
 /// The whole of serverStatus is 150 KB. Versions that ignore `none` omit the large sections that are named.
-Builder status_request(bool with_replication) {
+Builder status_request(const MongoReport& report) {
   Builder out;
   for (const char* const key : {"serverStatus", "none", "connections"}) out.number(key, 1);
   for (const char* const key : {"repl", "oplog", "sharding", "defaultRWConcern"})
-    out.number(key, with_replication ? 1 : 0);
-  for (const char* const key : {"wiredTiger", "metrics", "locks", "tcmalloc"}) out.number(key, 0);
+    out.number(key, report.is_member() ? 1 : 0);
+  for (const char* const key : {"globalLock", "metrics", "opLatencies", "transactions"})
+    out.number(key, report.is_router() ? 0 : 1);
+  for (const char* const key : {"wiredTiger", "locks", "tcmalloc"}) out.number(key, 0);
   return out;
+}
+
+Nanoseconds status_interval(const MongoReport& report) {
+  return report.is_standalone() || report.is_primary() ? kWriteActivityInterval : kOplogInterval;
+}
+
+void add_server_status(const wire::mongodb::Oplog& status, RequestTimes times, MongoReport& into) {
+  into.connections = status.connections;
+  into.max_connections = status.max_connections;
+  into.activity = status.activity;
+  into.rollback_id = status.rollback_id;
+  into.activity_times = times;
 }
 
 }  // namespace
@@ -71,8 +86,7 @@ Task<Result<MongoReport>> MongoMember::poll(SteadyTime deadline) {
     next_oplog_ = {};
   }
   if (report.is_router()) co_await poll_router(report, deadline);
-  if ((report.is_router() && !shards_command_.error) ||
-      report.hello.kind == wire::mongodb::Hello::Kind::standalone)
+  if ((report.is_router() && !shards_command_.error) || report.is_standalone())
     co_await poll_connections(report, deadline);
   // Arbiters store no users.
   if (report.is_member() && !report.hello.arbiter) co_await poll_set_member(report, deadline);
@@ -132,13 +146,11 @@ Task<void> MongoMember::poll_router(MongoReport& report, SteadyTime deadline) {
 /// Members of a replica set report their connections with the oplog.
 Task<void> MongoMember::poll_connections(MongoReport& report, SteadyTime deadline) {
   if (clock_.steady() >= next_connections_) {
-    next_connections_ = clock_.steady() + kOplogInterval;
+    next_connections_ = clock_.steady() + status_interval(report);
     co_await log_in(deadline);
-    const auto reply = co_await send(oplog_command_, status_request(/*with_replication=*/false), deadline);
-    if (const auto status = parse(oplog_command_, reply, wire::mongodb::read_oplog)) {
-      report.connections = status->connections;
-      report.max_connections = status->max_connections;
-    }
+    const auto reply = co_await send(oplog_command_, status_request(report), deadline);
+    if (const auto status = parse(oplog_command_, reply, wire::mongodb::read_oplog))
+      add_server_status(*status, reply->times, report);
   }
   const auto& error = oplog_command_.error;
   if (!error || login_error_ || error->kind() == ErrorKind::rejected || error->kind() == ErrorKind::config)
@@ -186,16 +198,15 @@ Task<void> MongoMember::poll_oplog(MongoReport& report, SteadyTime deadline) {
   }
   const auto term = status.applied ? status.applied->term : std::nullopt;
   if (clock_.steady() < next_oplog_ && term == oplog_term_) co_return;
-  const auto reply = co_await send(oplog_command_, status_request(/*with_replication=*/true), deadline);
+  const auto reply = co_await send(oplog_command_, status_request(report), deadline);
   const auto oplog = parse(oplog_command_, reply, wire::mongodb::read_oplog);
   oplog_window_ = oplog ? oplog->window : std::nullopt;
   if (!oplog) co_return;
   if (oplog->rollback_id) rollbacks_->observe(process_, *oplog->rollback_id);
   write_settings_ = oplog->writes;
-  report.connections = oplog->connections;
-  report.max_connections = oplog->max_connections;
+  add_server_status(*oplog, reply->times, report);
   oplog_term_ = term;
-  next_oplog_ = clock_.steady() + kOplogInterval;
+  next_oplog_ = clock_.steady() + status_interval(report);
 }
 
 void MongoMember::explain(const Command& command, MongoReport& report) const {

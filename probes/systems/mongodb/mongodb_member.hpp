@@ -23,6 +23,8 @@ class MongoMember {
   Task<Result<MongoReport>> poll(SteadyTime deadline);
   /// Makes the next poll read the shards and the default write concern again.
   void refresh() { next_oplog_ = next_shards_ = {}; }
+  /// Makes the next poll read serverStatus.
+  void expire_status() { next_oplog_ = next_connections_ = {}; }
   const MongoConnection& connection() const { return connection_; }
   void close() { connection_.close(); }
 
@@ -58,7 +60,8 @@ class MongoMember {
   Command status_command_{"replSetGetStatus", GapPart::leadership, "election reasons and heartbeats"};
   SteadyTime next_connections_;
   Command config_command_{"replSetGetConfig", GapPart::membership, "the voters and the replica set's ID"};
-  Command oplog_command_{"serverStatus", GapPart::replication, "rollbacks and the oplog window", true};
+  Command oplog_command_{"serverStatus", GapPart::replication,
+                         "blocked writes, rollbacks and the oplog window", true};
   Command shards_command_{"getShardMap", GapPart::scopes, "the shards"};
 
   std::string process_;

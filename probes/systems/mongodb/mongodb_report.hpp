@@ -26,12 +26,18 @@ struct MongoReport {
   std::optional<wire::mongodb::ShardMap> shards = std::nullopt;
   wire::mongodb::WriteSettings writes = {};
   std::uint64_t connections = 0, max_connections = 0;  ///< 0 unless serverStatus was just read
+  std::optional<wire::mongodb::WriteActivity> activity = std::nullopt;  ///< likewise
+  std::optional<std::uint64_t> rollback_id = std::nullopt;              ///< likewise
+  RequestTimes activity_times = {};
 
   std::optional<Error> login_error = std::nullopt;  ///< only if it hides something
   std::vector<Warning> warnings = {};
 
   bool is_member() const { return hello.kind == wire::mongodb::Hello::Kind::member; }
   bool is_router() const { return hello.kind == wire::mongodb::Hello::Kind::router; }
+  bool is_standalone() const { return hello.kind == wire::mongodb::Hello::Kind::standalone; }
+  /// Whether clients write to this server.
+  bool takes_writes() const { return is_standalone() || (is_primary() && hello.writable); }
   bool is_primary() const {
     return status ? status->state == wire::mongodb::State::primary : hello.is_primary();
   }

@@ -6,20 +6,13 @@
 #include "probes/signals/service/agreed_leader.hpp"
 
 namespace qw::probes {
-namespace {
-
-bool is_mongo_standalone(const MongoReport& report) {
-  return report.hello.kind == wire::mongodb::Hello::Kind::standalone;
-}
-
-}  // namespace
 
 void add_mongo_service_facts(std::span<const MongoReport> reports, Facts& into) {
   for (const auto& report : reports) {
     const bool has_claim =
         std::ranges::find(into.claims, report.member, &LeadershipClaim::member) != into.claims.end();
     // Routers may share an address, so another process ID is no evidence of a restart.
-    if (!has_claim && !is_mongo_standalone(report)) continue;
+    if (!has_claim && !report.is_standalone()) continue;
     const auto uptime = report.status ? report.status->uptime : std::nullopt;
     if (!report.hello.process.empty() || uptime) {
       into.processes.push_back({.member = report.member,
@@ -66,7 +59,7 @@ WriteRoute mongo_write_route(std::span<const MongoReport> reports, const Facts& 
                                     "enable the check on a target that lists the mongos routers"));
   // Beside other members, a standalone is a member in maintenance, and a write would make it diverge.
   if (facts.claims.empty() && facts.unanswered.empty() && reports.size() == 1 &&
-      is_mongo_standalone(reports.front()))
+      reports.front().is_standalone())
     return WriteRoute::standalone(reports.front().member);
   return WriteRoute::leader();
 }

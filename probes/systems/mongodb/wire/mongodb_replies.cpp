@@ -57,6 +57,32 @@ Hello::Kind kind_of_server(const bson::Document& hello) {
   return hello.text("setName").empty() ? Hello::Kind::standalone : Hello::Kind::member;
 }
 
+std::optional<WriteActivity> read_write_activity(const bson::Document& reply) {
+  constexpr std::uint64_t kWriteBlockEnabled = 2;
+  const auto metrics = reply.child("metrics");
+  const auto queued = reply.child("globalLock").child("currentQueue").count("writers");
+  const auto concerns = metrics.child("getLastError");
+  const auto waits = concerns.child("wtime").count("num");
+  if (!queued || !waits) return std::nullopt;
+
+  WriteActivity out{
+      .finished = reply.child("opLatencies").child("writes").count("ops").value_or(0),
+      .transactions = reply.child("transactions").count("totalStarted").value_or(0),
+      .replication_waits = *waits,
+      .replication_timeouts = concerns.count("wtimeouts").value_or(0),
+      .awaiting_replication = metrics.child("repl").child("waiters").count("replication").value_or(0),
+      .queued = *queued,
+      .is_blocked = reply.child("repl").count("userWriteBlockMode") == kWriteBlockEnabled};
+  const auto commands = metrics.child("commands");
+  for (const char* const name : {"insert", "update", "delete", "findAndModify", "bulkWrite"}) {
+    out.started += commands.child(name).count("total").value_or(0);
+    out.failed += commands.child(name).count("failed").value_or(0);
+  }
+  for (const char* const change : {"inserted", "updated", "deleted"})
+    out.documents += metrics.child("document").count(change).value_or(0);
+  return out;
+}
+
 }  // namespace
 
 Result<Hello> read_hello(const bson::Document& reply) {
@@ -158,6 +184,7 @@ Result<Config> read_config(const bson::Document& reply) {
 
 Result<Oplog> read_oplog(const bson::Document& reply) {
   Oplog out{.rollback_id = reply.child("repl").count("rbid")};
+  out.activity = read_write_activity(reply);
   out.writes.is_shard = !reply.child("sharding").text("configsvrConnectionString").empty();
   if (const auto defaults = reply.child("defaultRWConcern"); !defaults.empty()) {
     const auto concern = defaults.child("defaultWriteConcern");

@@ -124,12 +124,27 @@ struct WriteSettings {
   std::optional<Acknowledgement> default_w = std::nullopt;  ///< unset until serverStatus is read
 };
 
-/// The sections `repl`, `oplog`, `sharding`, `connections` and `defaultRWConcern` of serverStatus.
+/// What serverStatus shows of the clients' writes. The totals count from the server's start.
+struct WriteActivity {
+  std::uint64_t started = 0;    ///< write commands
+  std::uint64_t failed = 0;     ///< of those
+  std::uint64_t finished = 0;   ///< write commands of clients, with any result
+  std::uint64_t documents = 0;  ///< inserted, updated or deleted
+  std::uint64_t transactions = 0;
+  std::uint64_t replication_waits = 0;     ///< that have ended; w: 0 and w: 1 do not wait
+  std::uint64_t replication_timeouts = 0;  ///< of those
+  std::uint64_t awaiting_replication = 0;  ///< now; reported since 8.0
+  std::uint64_t queued = 0;                ///< now waiting for a lock, including the server's own jobs
+  bool is_blocked = false;                 ///< by setUserWriteBlockMode
+};
+
+/// The reply to serverStatus.
 struct Oplog {
   std::optional<std::uint64_t> rollback_id = std::nullopt;
   std::optional<Nanoseconds> window = std::nullopt;
   WriteSettings writes = {};
   std::uint64_t connections = 0, max_connections = 0;
+  std::optional<WriteActivity> activity = std::nullopt;
 };
 Result<Oplog> read_oplog(const bson::Document& reply);
 
