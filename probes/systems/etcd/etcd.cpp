@@ -17,6 +17,7 @@
 #include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/base/masking.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/service_checks.hpp"
 #include "daemon/core/net/usual_mistakes.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/access.hpp"
@@ -139,6 +140,9 @@ class Etcd final : public Probe {
     if (question.risks) cluster_.add_requirements(answers, facts);
     if (with_locks) co_await ask_for_locks(facts, deadline - (deadline - clock_.steady()) / 3);
     co_await check_reads(answers, facts, write_check_.is_enabled() ? half_way(deadline) : deadline);
+    // Only the read check shows that the leader's disk has stalled.
+    facts.traits.observes_writes =
+        !facts.applied_states.empty() && why_unverified(facts, Operation::read).empty();
     co_await check_writes(facts, deadline);
     co_await check_connections(facts, deadline);
     co_return facts;

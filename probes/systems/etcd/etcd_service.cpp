@@ -34,6 +34,17 @@ void add_etcd_pending_work(const std::string& member, const EtcdAnswer& answer, 
   add(true, "proposals wait for a commit", vars->commit, newest);
 }
 
+/// Writes are admitted again as soon as the backlog is below the limit, so some of them succeed.
+void add_etcd_back_pressure(const std::string& member, const EtcdAnswer& answer, Facts& into) {
+  constexpr std::uint64_t kMaxUnappliedEntries = 5000;
+  const auto& status = answer.status.value;
+  if (!status || status->applied == 0 || status->commit <= status->applied + kMaxUnappliedEntries) return;
+  into.service.push_back(
+      reported_refusal(member, answer.asked, Operation::write, false,
+                       "too many requests: over 5,000 committed entries wait to be applied"));
+  into.service.back().limited = true;
+}
+
 CheckResult etcd_write_failure(const Error& error) {
   if (error.code() == wire::kEtcdPermissionDenied)
     return CheckResult::impossible(GapReason::permission,
@@ -74,6 +85,7 @@ void EtcdService::add_facts(std::span<const EtcdAnswer> answers, const EtcdClust
       add_headroom(into, member, "quota", status->size, status->quota > 0 ? status->quota : quota);
 
     add_etcd_pending_work(member, answer, into);
+    add_etcd_back_pressure(member, answer, into);
     const auto cluster_id = status ? fmt::format("{:x}", status->cluster_id) : "";
     // The cluster ID is a hash of the initial configuration, so a wiped cluster often has the same one.
     // A restore starts a new Raft log, but keeps the revision.

@@ -23,7 +23,7 @@ class Service(Watching):
         hosts = self.servers("etcd", "--pre-vote")
         daemon = self.watch(target("etcd", hosts, 2379))
         daemon.expect_values("q_member_diverged", 0, 0, 0)
-        daemon.expect_text("Writes are not verified on 1 target")
+        self.assertNotIn("Writes are not verified", daemon.page())
 
         # The database has no consistent index before its first write.
         ask.post(hosts[2], 2379, "/v3/kv/put", {"key": "YQ=="}, timeout=30)

@@ -1066,6 +1066,23 @@ TEST_F(EtcdProbeWithUsers, DropsATokenThatIsAheadOfTheLog) {
   EXPECT_EQ(logins(), 2U) << "a real server would hold the requests with that token";
 }
 
+TEST_F(EtcdProbe, ABacklogOfOver5000EntriesRefusesSomeWrites) {
+  auto leader = member("leader");
+  at(leader, kStatus).body =
+      changed(at(leader, kStatus).body, R"("raftIndex":"11")", R"("raftIndex":"5012")");
+  auto follower = member("follower");
+  at(follower, kStatus).body =
+      changed(at(follower, kStatus).body, R"("raftIndex":"11")", R"("raftIndex":"5011")");
+  serve(always(leader));
+  serve(always(follower));
+  make();
+  auto refusals = ask().service;
+  std::erase_if(refusals, [](const auto& result) { return !result.reported; });
+  ASSERT_THAT(refusals, SizeIs(1));
+  EXPECT_EQ(refusals[0].member, name(0));
+  EXPECT_TRUE(refusals[0].limited);
+}
+
 TEST_F(EtcdProbe, ReportsTheRevisionTheLogAndAFailedRead) {
   auto leader = member("leader");
   at(leader, "POST /v3/kv/range").status = 503;
