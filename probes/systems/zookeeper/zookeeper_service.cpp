@@ -14,6 +14,25 @@ void ZookeeperEvidence::add_process(const LeadershipClaim& claim, const wire::Zo
   into.processes.push_back({.member = claim.member, .asked = claim.asked, .run = std::to_string(restarts_)});
 }
 
+/// A standalone server passes every request through its transaction log in order, so a stalled disk holds up
+/// all of them. The replies also count those to four-letter words, so a few are no progress.
+void ZookeeperEvidence::add_outstanding(const LeadershipClaim& claim, const wire::ZookeeperState& state,
+                                        Facts& into) {
+  constexpr std::uint64_t kRepliesToMonitors = 50;
+  const auto before = std::exchange(last_, state);
+  if (state.zxid != before.zxid || state.outstanding < before.outstanding ||
+      state.sent - before.sent > kRepliesToMonitors)
+    ++rounds_with_replies_;
+  if (state.mode != wire::ZookeeperMode::standalone || state.keeper || state.outstanding == 0) return;
+  into.pending_work.push_back({.member = claim.member,
+                               .asked = claim.asked,
+                               .essential = true,
+                               .what = "requests wait for the transaction log",
+                               .waiting = state.outstanding,
+                               .progress = std::to_string(rounds_with_replies_),
+                               .may_be_routine = true});
+}
+
 void ZookeeperEvidence::observe(const LeadershipClaim& claim, bool leads, const wire::ZookeeperState& state,
                                 const wire::ZookeeperFollowers& counters, Facts& into) {
   add_process(claim, state, into);
@@ -21,6 +40,7 @@ void ZookeeperEvidence::observe(const LeadershipClaim& claim, bool leads, const 
   // A new leader briefly reports an older epoch.
   const bool is_settled = std::exchange(led_epoch_, leads ? std::optional(epoch) : std::nullopt) == epoch;
   if (!leads) return;
+  add_outstanding(claim, state, into);
   // A wiped ensemble starts in epoch 1 again, so there only the counter shows the difference.
   if (is_settled)
     into.histories.push_back(

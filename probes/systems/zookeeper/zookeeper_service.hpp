@@ -21,7 +21,10 @@ class ZookeeperEvidence {
 
  private:
   void add_process(const LeadershipClaim& claim, const wire::ZookeeperState& state, Facts& into);
+  void add_outstanding(const LeadershipClaim& claim, const wire::ZookeeperState& state, Facts& into);
 
+  wire::ZookeeperState last_;
+  std::uint64_t rounds_with_replies_ = 0;
   bool was_refused_ = false;
   std::uint64_t received_ = 0, restarts_ = 0, zxid_ = 0;
   std::optional<std::uint64_t> led_epoch_;

@@ -40,6 +40,8 @@ Result<ZookeeperState> parse_zookeeper_srvr(std::string_view text) {
     const auto value = trim(line.substr(colon + 2));
     if (name.starts_with("ClickHouse Keeper")) out.keeper = true;
     if (name == "Received") out.received = parse_uint64(value);
+    if (name == "Sent") out.sent = parse_uint64(value).value_or(0);
+    if (name == "Outstanding") out.outstanding = parse_uint64(value).value_or(0);
     if (name == "Mode") {
       out.mode = mode_of(value);
       any_mode = out.mode.has_value();

@@ -21,6 +21,8 @@ struct ZookeeperState {
   std::uint64_t zxid = 0;  ///< of the last transaction
   bool keeper = false;     ///< ClickHouse Keeper, whose zxid is a plain counter without an epoch
   std::optional<std::uint64_t> received = std::nullopt;  ///< requests since the server last joined a quorum
+  std::uint64_t sent = 0;                                ///< replies, likewise
+  std::uint64_t outstanding = 0;                         ///< requests without a reply
   bool operator==(const ZookeeperState&) const = default;
 };
 /// Errors: rejected, where the word is not allowed; protocol.

@@ -40,6 +40,22 @@ TEST(ZookeeperEvidence, OnlyProposalsSinceTheLastCommitWait) {
   EXPECT_TRUE(pending(23, 18).empty());
 }
 
+TEST(ZookeeperEvidence, AStandaloneServerThatOnlyServesReadsMakesProgress) {
+  ZookeeperEvidence evidence;
+  const auto progress = [&evidence](std::uint64_t sent, std::uint64_t outstanding) {
+    Facts facts;
+    evidence.observe({}, true,
+                     {.mode = wire::ZookeeperMode::standalone, .sent = sent, .outstanding = outstanding}, {},
+                     facts);
+    return facts.pending_work.at(0).progress;
+  };
+  const auto first = progress(100, 4);
+  EXPECT_EQ(progress(102, 6), first) << "replies to monitors";
+  const auto busy = progress(5000, 6);
+  EXPECT_NE(busy, first);
+  EXPECT_NE(progress(5003, 5), busy);
+}
+
 TEST(ZookeeperEvidence, AnAppliedReconfigurationDoesNotWait) {
   ZookeeperEvidence evidence;
   observed(evidence, 2, 1, {.voters = 3, .synced = 2, .proposals = 2, .commits = 2});
