@@ -486,8 +486,8 @@ groups:
       # 10 minutes leave time to restart a node, or to add the replica of a new shard.
       - alert: QuorumwatchShardWithoutReplica
         expr: >-
-          quorumwatch_redis_shard_replicas == 0
-          and ignoring (scope) (quorumwatch_redis_shard_replicas > 0 or quorumwatch_redis_failed_nodes > 0)
+          (quorumwatch_shards_without_replica > 0 or quorumwatch_redis_shard_replicas == 0
+          and ignoring (scope) (quorumwatch_redis_shard_replicas > 0 or quorumwatch_redis_failed_nodes > 0))
           unless on (instance, system, target) (quorumwatch:folded:warning{kind="redundancy", member=""}
           unless on (system, target) ALERTS{alertname="QuorumwatchShardWithoutReplica", alertstate="firing"})
         for: 10m
@@ -495,13 +495,17 @@ groups:
           severity: warning
           fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}shard without replica{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
         annotations:
-          summary: A Redis Cluster shard has no replica.
+          summary: A shard has no replica.
           description: >-
-            {{ $labels.system }} {{ $labels.target }}: the shard with slots {{ $labels.scope }} has no live replica and cannot fail over.
+            {{ $labels.system }} {{ $labels.target }}:
+            {{ if $labels.scope }}the shard with slots {{ $labels.scope }} has{{ else if eq $value 1.0 }}a shard has{{ else }}at least {{ $value }} shards have{{ end }}
+            no live replica and cannot fail over.
             {{- range printf "topk(1, quorumwatch_problem_info{code='missing_members',system=%q,target=%q})"
             $labels.system $labels.target | query }} {{ .Labels.text }}{{ end }}
           first_step: >-
-            Check why the shard's replica is down or disconnected, or add a replica. Do not restart the shard's primary in the meantime.
+            {{ if $labels.scope }}Check why the shard's replica is down or disconnected, or add a replica.
+            {{- else }}Find out why the replica is unassigned, with GET /_cluster/allocation/explain.{{ end }}
+            Do not restart the shard's primary in the meantime.
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica
 
       # No `for`, because the signal has already waited for the lock's TTL or for three lapses, unless there are two leaders.

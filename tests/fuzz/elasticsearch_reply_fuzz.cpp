@@ -13,7 +13,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
     std::abort();
   if (const auto node = es::parse_node(text); node && node->id.empty()) std::abort();
   static_cast<void>(es::parse_health(text));
-  static_cast<void>(es::parse_red_indices(text));
+  static_cast<void>(es::parse_index_health(text));
+  if (const auto stage = es::parse_flood_stage(text); stage && stage->limit_of(100) > 100) std::abort();
   static_cast<void>(es::parse_shards(text));
   static_cast<void>(es::parse_error_reason(text));
   return 0;

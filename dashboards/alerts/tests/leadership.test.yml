@@ -169,6 +169,8 @@ tests:
       - {series: 'quorumwatch_redis_failed_nodes{system="redis",target="fine"}', values: "1x20"}
       - {series: 'quorumwatch_redis_shard_replicas{system="redis",scope="0-16383",target="by-design"}', values: "0x20"}
       - {series: 'quorumwatch_redis_failed_nodes{system="redis",target="by-design"}', values: "0x20"}
+      - {series: 'quorumwatch_shards_without_replica{system="elasticsearch",target="logs"}', values: "3x20"}
+      - {series: 'quorumwatch_shards_without_replica{system="elasticsearch",target="restarted"}', values: "3x5 0x15"}
     alert_rule_test:
       - alertname: QuorumwatchShardWithoutReplica
         eval_time: 9m
@@ -176,18 +178,24 @@ tests:
       - alertname: QuorumwatchShardWithoutReplica
         eval_time: 11m
         exp_alerts:
+          - exp_labels: {severity: "warning", target: "logs", system: "elasticsearch", fault: "elasticsearch logs: warnings"}
+            exp_annotations:
+              description: "elasticsearch logs: at least 3 shards have no live replica and cannot fail over."
+              runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica"
+              first_step: "Find out why the replica is unassigned, with GET /_cluster/allocation/explain. Do not restart the shard's primary in the meantime."
+              summary: "A shard has no replica."
           - exp_labels: {severity: "warning", target: "uneven", system: "redis", scope: "0-9", fault: "redis uneven: warnings"}
             exp_annotations:
               description: "redis uneven: the shard with slots 0-9 has no live replica and cannot fail over."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica"
               first_step: "Check why the shard's replica is down or disconnected, or add a replica. Do not restart the shard's primary in the meantime."
-              summary: "A Redis Cluster shard has no replica."
+              summary: "A shard has no replica."
           - exp_labels: {severity: "warning", target: "broken", system: "redis", scope: "0-16383", fault: "redis broken: warnings"}
             exp_annotations:
               description: "redis broken: the shard with slots 0-16383 has no live replica and cannot fail over."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchShardWithoutReplica"
               first_step: "Check why the shard's replica is down or disconnected, or add a replica. Do not restart the shard's primary in the meantime."
-              summary: "A Redis Cluster shard has no replica."
+              summary: "A shard has no replica."
   - name: QuorumwatchLockNotInUse
     interval: 1m
     input_series:

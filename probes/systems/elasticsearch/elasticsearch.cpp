@@ -5,6 +5,7 @@
 // Cannot see why a master was elected, or a partition before the cluster's own checks have timed out.
 #include <chrono>
 #include <deque>
+#include <map>
 #include <memory>
 #include <set>
 #include <string>
@@ -66,8 +67,7 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
     if (!state || nodes_.is_balancer(member.name())) held_->release(member.name());
     if (!state) co_return std::unexpected(state.error());
     held_->observe(member.name(), state->value.master + " " + std::to_string(state->value.nodes.size()));
-    auto node = co_await request(member, wire::elasticsearch::kNodePath, &wire::elasticsearch::parse_node,
-                                 deadline, held_.get());
+    auto node = co_await request_node(member, deadline);
     if (!node) co_return std::unexpected(node.error());
     Status status{.cluster = std::move(state->value), .node = node->value, .clock = std::nullopt};
     if (node->value.time) {
@@ -101,6 +101,19 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
     co_return state;
   }
 
+  Task<Result<Reply<wire::elasticsearch::Node>>> request_node(HttpMember& member, SteadyTime deadline) {
+    namespace es = wire::elasticsearch;
+    auto& next_try = next_pressure_request_[member.name()];
+    if (clock().steady() >= next_try) {
+      auto node = co_await request(member, es::kNodePath, &es::parse_node, deadline, held_.get());
+      if (node || codes::http_status(node.error()) != 400U) co_return node;
+      // The node may be upgraded.
+      next_try = clock().steady() + std::chrono::hours(1);
+    }
+    const auto path = es::node_path_without_indexing_pressure();
+    co_return co_await request(member, path, &es::parse_node, deadline, held_.get());
+  }
+
   Facts read(Statuses answers) override {
     auto facts = nodes_.read(answers);
     facts.traits.clock_profile = clock_profile_;
@@ -125,8 +138,9 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
     std::vector<ReadCheck::Member> readers;
     std::vector<std::string> coordinators;
     std::set<std::string> clusters;
+    std::vector<const Answer<Status>*> direct;
     for (const auto& answer : answers) {
-      if (!nodes_.is_balancer(answer.member)) add_node_evidence(answer, into);
+      if (!nodes_.is_balancer(answer.member)) direct.push_back(&answer);
       // A node without a master has its own alert.
       const auto& cluster = answer.state.cluster;
       if (cluster.master.empty() || cluster.cluster_uuid.empty()) continue;
@@ -135,6 +149,7 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
       if (clusters.insert(cluster.cluster_uuid).second)
         into.histories.push_back({.member = answer.member, .identity = cluster.cluster_uuid});
     }
+    add_node_evidence(direct, health_.data_nodes(), into);
 
     const auto request = [this](const std::string& node, SteadyTime until) {
       return check_read(&client_of(node), until);
@@ -180,6 +195,7 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
 
   std::string clock_profile_;
   std::set<std::string> omit_local_;  ///< members whose version deprecates the parameter
+  std::map<std::string, SteadyTime> next_pressure_request_;  ///< by member
   SameServer same_;
   Nodes nodes_;
   ShardHealth health_;
@@ -232,7 +248,7 @@ void add_variables(RunbookVariables& variables) {
 }
 
 constexpr const MetricFamily* kFamilies[]{&kAlarmActive, &kQuorumExpectedMembers, &kShardsLeaderless,
-                                          &kShardsUnassigned};
+                                          &kShardsUnassigned, &kShardsWithoutReplica};
 
 constexpr KnownProgram java_server(std::string_view main_class) {
   return {.program = "java",
@@ -262,7 +278,8 @@ const ProbeKind kElasticsearch{
     .asks =
         "GET /_cluster/state?local=true and /_nodes/_local/stats on every node, and "
         "/_cluster/health?local=true on the master when the cluster state has changed (cluster privilege "
-        "`monitor`; no index privileges). The read check gets /_cluster/health. The write check deletes an "
+        "`monitor`; no index privileges). GET /_cluster/settings every 10 minutes, for the disk watermark. "
+        "The read check gets /_cluster/health. The write check deletes an "
         "absent document over a second connection (privilege `delete` on quorumwatch-write-check).",
     .metrics = elasticsearch::kFamilies,
     .read = elasticsearch::read_options,

@@ -1,5 +1,7 @@
 #include "probes/systems/elasticsearch/elasticsearch_service.hpp"
 
+#include <set>
+
 #include "probes/systems/elasticsearch/elasticsearch_request.hpp"
 
 namespace qw::probes::elasticsearch {
@@ -40,9 +42,7 @@ CheckResult result_of_write(const HttpMember& node, Result<net::HttpReply> reply
   return http_check_failure(error, "run the write check's setup from the Elasticsearch page of the manual");
 }
 
-}  // namespace
-
-void add_node_evidence(const Answer<Status>& answer, Facts& into) {
+void add_queues(const Answer<Status>& answer, Facts& into) {
   const auto& node = answer.state.node;
   if (node.uptime)
     into.processes.push_back({.member = answer.member, .asked = answer.times, .uptime = node.uptime});
@@ -59,6 +59,45 @@ void add_node_evidence(const Answer<Status>& answer, Facts& into) {
   };
   add(Operation::write, "requests wait in the write thread pool", node.writes);
   add(Operation::read, "requests wait in the search thread pool", node.searches);
+}
+
+}  // namespace
+
+void add_node_evidence(std::span<const Answer<Status>* const> answers,
+                       std::optional<std::uint64_t> data_nodes, Facts& into) {
+  // Any node can coordinate a write, so rejections are an outage only if no node completes one.
+  std::uint64_t writes = 0, searches = 0;
+  std::set<std::string_view> listed;
+  for (const auto* answer : answers) {
+    writes += answer->state.node.writes.completed;
+    searches += answer->state.node.searches.completed;
+    if (answer->state.node.holds_data) listed.insert(answer->state.node.id);
+  }
+  // The target may list only some of the nodes, and the others may complete writes.
+  const bool sees_all_writes = data_nodes > 0U && listed.size() >= data_nodes;
+  into.traits.observes_writes = sees_all_writes;
+
+  for (const auto* answer : answers) {
+    add_queues(*answer, into);
+    const auto add = [&](std::string what, std::uint64_t refused, std::optional<std::uint64_t> completed) {
+      into.write_counts.push_back({.member = answer->member,
+                                   .asked = answer->times,
+                                   .essential = true,
+                                   .what = std::move(what),
+                                   .refused = refused,
+                                   .completed = sees_all_writes ? completed : std::nullopt});
+    };
+    const auto& node = answer->state.node;
+    if (node.pressure_rejections > 0U)
+      add("indexing pressure rejects writes", *node.pressure_rejections, writes);
+    if (!node.pressure_rejections) into.traits.observes_writes = false;
+    // A full queue that does not move is already reported as waiting work.
+    if (node.writes.rejected > 0)
+      add("the write thread pool rejects writes", node.writes.rejected, std::nullopt);
+    // The breaker rejects any kind of request while the heap is full.
+    if (node.breaker_trips > 0U)
+      add("the parent circuit breaker rejects requests", *node.breaker_trips, writes + searches);
+  }
 }
 
 /// The node forwards this request to the master. The pattern matches no index, which keeps it cheap.

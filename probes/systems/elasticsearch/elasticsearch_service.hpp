@@ -1,5 +1,8 @@
 #pragma once
+#include <cstdint>
 #include <memory>
+#include <optional>
+#include <span>
 #include <string>
 
 #include "probes/common/service/http_checks.hpp"
@@ -8,8 +11,10 @@
 
 namespace qw::probes::elasticsearch {
 
-/// Adds a node's uptime and the requests that wait in its thread pools.
-void add_node_evidence(const Answer<Status>& answer, Facts& into);
+/// Adds each node's uptime, the requests that wait in its thread pools, and those that it has rejected.
+/// `data_nodes` is the number that the cluster has.
+void add_node_evidence(std::span<const Answer<Status>* const> answers,
+                       std::optional<std::uint64_t> data_nodes, Facts& into);
 
 Task<CheckResult> check_read(HttpMember* node, SteadyTime deadline);
 

@@ -33,6 +33,15 @@ const MetricFamily kShardsUnassigned{
     .type = MetricType::gauge,
     .help = "Primary and replica shards that are not assigned to a node. Absent if no member has a master.",
     .labels = ""};
+const MetricFamily kShardsWithoutReplica{
+    .name = "quorumwatch_shards_without_replica",
+    .type = MetricType::gauge,
+    .help =
+        "At least this many shards have no active or recovering replica, although their index should have "
+        "one. "
+        "It is 0 on a single data node, and does not start to count while the cluster waits for a node or "
+        "recovers shards. Absent if no member has a master.",
+    .labels = ""};
 
 namespace {
 
@@ -41,6 +50,8 @@ using wire::elasticsearch::Shards;
 /// Each rejected request is a line in the server's audit log.
 constexpr auto kRejectedPause = std::chrono::seconds(15);
 constexpr auto kDiskInterval = std::chrono::minutes(1), kDiskDeniedPause = std::chrono::minutes(60);
+/// The server builds a list of all its settings for this request.
+constexpr auto kWatermarkInterval = std::chrono::minutes(10);
 /// The default of cluster.max_shards_per_node.
 constexpr std::size_t kMaxBehind = 1000;
 
@@ -66,21 +77,30 @@ Task<void> ShardHealth::poll(HttpMember& member, const Answer<Status>& status, S
   auto health = co_await request(member, wire::elasticsearch::kHealthPath, &wire::elasticsearch::parse_health,
                                  deadline);
   error_.reset();
-  red_ = {};
   if (!health) {
     error_ = health.error();
   } else {
     version_ = version;
     health_ = health->value;
   }
-  if (health && health_.red) {
-    auto red = co_await request(member, wire::elasticsearch::kIndicesPath,
-                                &wire::elasticsearch::parse_red_indices, deadline);
-    if (red) red_ = std::move(red->value);
-    if (!red) error_ = red.error();
+  const bool counts_replicas = may_lack_replicas();
+  if (health && (health_.red || counts_replicas)) {
+    auto indices = co_await request(member, wire::elasticsearch::kIndicesPath,
+                                    &wire::elasticsearch::parse_index_health, deadline);
+    if (indices) indices_ = std::move(indices->value);
+    if (!indices) error_ = indices.error();
+    if (!counts_replicas) indices_.without_replica = {};
+  } else if (health) {
+    indices_ = {};
   }
   retry_ = status.times.sent;
   if (error_ && error_->kind() == ErrorKind::rejected) retry_ += kRejectedPause;
+}
+
+/// Recoveries are throttled, so after a restart most replicas wait for their turn.
+bool ShardHealth::may_lack_replicas() const {
+  if (health_.data_nodes.value_or(0) < 2 || health_.unassigned.value_or(0) == 0) return false;
+  return indices_.without_replica.count > 0 || (health_.delayed == 0 && health_.initializing == 0);
 }
 
 void ShardHealth::add_readings(Facts& facts) const {
@@ -89,7 +109,9 @@ void ShardHealth::add_readings(Facts& facts) const {
                                  "shards without a primary cannot be counted: " + error_->message()));
     return;
   }
-  Readings(facts).add(kShardsLeaderless, red_.inactive_primaries, name_some(red_.names));
+  const auto& [without_primary, without_replica] = indices_;
+  Readings(facts).add(kShardsLeaderless, without_primary.count, name_some(without_primary.indices));
+  Readings(facts).add(kShardsWithoutReplica, without_replica.count, name_some(without_replica.indices));
   Readings(facts).add(kShardsUnassigned, health_.unassigned);
 }
 
@@ -178,11 +200,29 @@ Task<void> ShardDisks::poll(std::vector<HttpMember*> data_nodes, HeldRequests& h
     }
   }
   next_poll_ = now + (is_denied && nodes_.empty() ? kDiskDeniedPause : kDiskInterval);
+  if (!nodes_.empty()) co_await poll_watermark(*data_nodes.front(), held, now, deadline);
+}
+
+Task<void> ShardDisks::poll_watermark(HttpMember& member, HeldRequests& held, SteadyTime now,
+                                      SteadyTime deadline) {
+  namespace es = wire::elasticsearch;
+  if (now < next_watermark_) co_return;
+  const auto stage = co_await request(member, es::kWatermarkPath, &es::parse_flood_stage, deadline, &held);
+  if (stage) {
+    flood_stage_ = stage->value;
+    next_watermark_ = now + kWatermarkInterval;
+  } else if (stage.error().kind() != ErrorKind::timeout) {
+    next_watermark_ = now + kDiskDeniedPause;
+  }
 }
 
 void ShardDisks::add_facts(Facts& facts) const {
-  for (const auto& [member, node] : nodes_)
-    add_headroom(facts, member, "disk", node.disk_used, node.disk_size);
+  for (const auto& [member, node] : nodes_) {
+    if (node.disk_size == 0) continue;
+    // A watermark that requires more free space than the disk has leaves none.
+    const auto limit = std::max(1.0, flood_stage_.limit_of(static_cast<double>(node.disk_size)));
+    add_headroom(facts, member, "disk", node.disk_used, static_cast<std::uint64_t>(limit));
+  }
   for (const auto& member : polled_) requests_.add_gap(member, facts.warnings);
 }
 

@@ -12,23 +12,26 @@
 
 namespace qw::probes::elasticsearch {
 
-extern const MetricFamily kShardsLeaderless, kShardsUnassigned;
+extern const MetricFamily kShardsLeaderless, kShardsUnassigned, kShardsWithoutReplica;
 
-/// Counts the shards without a primary. They change only with the cluster state, so the last result is
-/// repeated until then.
+/// Counts the shards without a primary or a replica. They change only with the cluster state, so the last
+/// result is repeated until then.
 class ShardHealth {
  public:
   Task<void> poll(HttpMember& member, const Answer<Status>& status, SteadyTime deadline);
   /// Of the last poll().
   void add_readings(Facts& facts) const;
+  std::optional<std::uint64_t> data_nodes() const { return health_.data_nodes; }
   /// Sets LeadershipClaim::shard_stores, if it is known for the leader's cluster.
   void complete_claims(Facts& facts) const;
 
  private:
+  bool may_lack_replicas() const;
+
   using Version = std::tuple<std::string, std::uint64_t, std::uint64_t>;
   std::optional<Version> version_;
   wire::elasticsearch::Health health_;
-  wire::elasticsearch::RedIndices red_;
+  wire::elasticsearch::IndexHealth indices_;
   std::optional<Error> error_;
   SteadyTime retry_;
 };
@@ -52,8 +55,8 @@ class ShardPositions {
   std::vector<Warning> gaps_;
 };
 
-/// The space that is left for shards. Elasticsearch involves the master in this request, and requires a
-/// privilege that older accounts lack, so a refusal only leaves the figure unknown.
+/// The space that is left for shards, up to the flood-stage watermark. Elasticsearch involves the master in
+/// these requests, and requires privileges that older accounts lack, so a refusal is no gap.
 class ShardDisks {
  public:
   Task<void> poll(std::vector<HttpMember*> data_nodes, HeldRequests& held, SteadyTime now,
@@ -62,7 +65,10 @@ class ShardDisks {
   void add_facts(Facts& facts) const;
 
  private:
-  SteadyTime next_poll_ = SteadyTime::min();
+  Task<void> poll_watermark(HttpMember& member, HeldRequests& held, SteadyTime now, SteadyTime deadline);
+
+  SteadyTime next_poll_ = SteadyTime::min(), next_watermark_ = SteadyTime::min();
+  wire::elasticsearch::FloodStage flood_stage_;  ///< the whole disk until it is read
   std::vector<std::pair<std::string, wire::elasticsearch::Node>> nodes_;
   std::vector<std::string> polled_;
   OptionalPart requests_{GapPart::alarms, "its disk space"};

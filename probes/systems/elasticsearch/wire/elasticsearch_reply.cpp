@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 #include <chrono>
+#include <cmath>
 #include <utility>
 
+#include "daemon/core/base/letters.hpp"
 #include "daemon/core/base/shown_name.hpp"
 #include "daemon/core/base/text.hpp"
 #include "probes/wire/json_reader.hpp"
@@ -55,11 +58,48 @@ bool deprecates_local(std::string_view version) {
              std::pair<std::uint64_t, std::uint64_t>(9, 2);
 }
 
+std::optional<std::uint64_t> count_pressure_rejections(const JsonReader& node) {
+  const auto totals = node.if_inner("indexing_pressure").if_inner("memory").if_inner("total");
+  const auto coordinating = totals.if_count("coordinating_rejections");
+  if (!coordinating) return std::nullopt;
+  // A rejection by a replica is retried, so it fails no client.
+  return *coordinating + totals.if_count("primary_rejections").value_or(0);
+}
+
+/// A number and its unit, such as "95%" or "1.5gb".
+std::optional<std::pair<double, std::string>> split_quantity(std::string_view text) {
+  double number = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (error != std::errc() || !std::isfinite(number) || number < 0) return std::nullopt;
+  return std::pair(number, lower_case(trim(text.substr(static_cast<std::size_t>(end - text.data())))));
+}
+
+std::optional<double> parse_byte_size(std::string_view text) {
+  constexpr std::string_view kPrefixes = "bkmgtp";
+  const auto quantity = split_quantity(text);
+  if (!quantity || quantity->second.empty()) return std::nullopt;
+  const auto power = kPrefixes.find(quantity->second.front());
+  if (power == std::string_view::npos) return std::nullopt;
+  return std::ldexp(quantity->first, 10 * static_cast<int>(power));
+}
+
+void add_affected(const std::string& index, std::uint64_t shards, std::uint64_t served,
+                  AffectedShards& into) {
+  if (served >= shards) return;
+  into.count += shards - served;
+  into.indices.push_back(shown_name(index, kMaxNameBytes));
+}
+
 }  // namespace
 
 std::string state_path_without_local() {
   constexpr std::string_view kLocal = "local=true&";
   return std::string(kStatePath).erase(kStatePath.find(kLocal), kLocal.size());
+}
+
+std::string node_path_without_indexing_pressure() {
+  constexpr std::string_view kMetric = ",indexing_pressure";
+  return std::string(kNodePath).erase(kNodePath.find(kMetric), kMetric.size());
 }
 
 Result<State> parse_state(std::string_view body) {
@@ -112,10 +152,13 @@ Result<Node> parse_node(std::string_view body) {
     node.uptime = std::chrono::milliseconds(*uptime);
   const auto thread_pool = [pools = fields.if_inner("thread_pool")](std::string_view name) {
     const auto pool = pools.if_inner(name);
-    return ThreadPool{pool.if_count("queue").value_or(0), pool.if_count("completed").value_or(0)};
+    return ThreadPool{pool.if_count("queue").value_or(0), pool.if_count("completed").value_or(0),
+                      pool.if_count("rejected").value_or(0)};
   };
   node.writes = thread_pool("write");
   node.searches = thread_pool("search");
+  node.pressure_rejections = count_pressure_rejections(fields);
+  node.breaker_trips = fields.if_inner("breakers").if_inner("parent").if_count("tripped");
   const auto disk = fields.if_inner("fs").if_inner("total");
   // A dedicated frozen node fills 90% of its disk with a cache by design.
   if (const auto available = disk.if_count("available_in_bytes");
@@ -133,22 +176,54 @@ Result<Health> parse_health(std::string_view body) {
     reply.complain("status", "green, yellow or red");
   return reply.finish(Health{.red = status == "red",
                              .data_nodes = reply.if_count("number_of_data_nodes"),
-                             .unassigned = reply.if_count("unassigned_shards")});
+                             .unassigned = reply.if_count("unassigned_shards"),
+                             .delayed = reply.if_count("delayed_unassigned_shards").value_or(0),
+                             .initializing = reply.if_count("initializing_shards").value_or(0)});
 }
 
-Result<RedIndices> parse_red_indices(std::string_view body) {
+Result<IndexHealth> parse_index_health(std::string_view body) {
   const auto reply = JsonReader::of(body, kMaxJsonListBytes);
   auto indices = reply.if_inner("indices");
-  RedIndices red;
+  IndexHealth health;
   for (const auto& name : indices.keys()) {
     auto index = indices.inner(name);
-    if (index.text("status") != "red") continue;
+    const auto status = index.text("status");
+    if (status != "red" && status != "yellow") continue;
     const auto shards = std::min(index.plain("number_of_shards"), kMaxIndexShards);
-    red.inactive_primaries += shards - std::min(shards, index.plain("active_primary_shards"));
-    red.names.push_back(shown_name(name, kMaxNameBytes));
+    const auto primaries = std::min(index.plain("active_primary_shards"), shards);
+    if (status == "red") add_affected(name, shards, primaries, health.without_primary);
+    const auto active = index.if_count("active_shards");
+    if (!active || index.if_count("number_of_replicas").value_or(0) == 0) continue;
+    const auto copies = *active + index.if_count("initializing_shards").value_or(0);
+    add_affected(name, primaries, copies - std::min(copies, primaries), health.without_replica);
   }
-  std::ranges::sort(red.names);
-  return reply.finish(std::move(red));
+  std::ranges::sort(health.without_primary.indices);
+  std::ranges::sort(health.without_replica.indices);
+  return reply.finish(std::move(health));
+}
+
+double FloodStage::limit_of(double disk_size) const {
+  return std::max(used_ratio * disk_size, disk_size - free_bytes.value_or(disk_size));
+}
+
+Result<FloodStage> parse_flood_stage(std::string_view body) {
+  const auto reply = JsonReader::of(body);
+  if (!reply.good()) return reply.error();
+  const auto setting = [&reply](std::string_view name) {
+    const auto key = fmt::format("cluster.routing.allocation.disk.{}", name);
+    for (const auto* const level : {"transient", "persistent", "defaults"}) {
+      if (auto value = reply.if_inner(level).if_name(key)) return std::move(*value);
+    }
+    return std::string();
+  };
+  if (setting("threshold_enabled") == "false") return FloodStage();
+  const auto stage = setting("watermark.flood_stage");
+  if (const auto bytes = parse_byte_size(stage)) return FloodStage{.used_ratio = 0, .free_bytes = bytes};
+  const auto quantity = split_quantity(stage);
+  const auto ratio = quantity ? quantity->first / (quantity->second == "%" ? 100 : 1) : 2;
+  if (ratio > 1) return malformed("the flood-stage watermark is neither a percentage nor a size");
+  return FloodStage{.used_ratio = ratio,
+                    .free_bytes = parse_byte_size(setting("watermark.flood_stage.max_headroom"))};
 }
 
 Result<Shards> parse_shards(std::string_view body) {

@@ -33,6 +33,7 @@ def add_arguments(parser):
     parser.add_argument(
         "--data-nodes", type=int, default=0, help="further nodes that only hold data; the others then hold none"
     )
+    parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="a setting of every node")
 
 
 def prepare(options):
@@ -69,6 +70,7 @@ def up(keeper, options):
             "http.host": address,
             "transport.host": _loopback(address),
             "discovery.seed_hosts": [_loopback(addresses[node]) for node in eligible],
+            **dict(setting.split("=", 1) for setting in options.set),
         }
         if name in eligible:
             settings["cluster.initial_cluster_manager_nodes"] = eligible

@@ -426,7 +426,8 @@ TEST(ElasticsearchReply, ReadsExclusionsAndRedIndices) {
   const auto state = es::parse_state(captured("os3-state-excluded")).value();
   EXPECT_THAT(state.exclusions, ElementsAre(Pair("sya_vPoqSse6VNhMoxvPKA", "opensearch-1")));
   EXPECT_THAT(state.voters, ElementsAre(state.master));
-  EXPECT_THAT(es::parse_red_indices(captured("os3-indices-red")).value().names, ElementsAre("lost"));
+  EXPECT_THAT(es::parse_index_health(captured("os3-indices-red")).value().without_primary.indices,
+              ElementsAre("lost"));
 }
 
 TEST(ElasticsearchReply, AFieldThatIsNotNeededMayHaveAnyType) {
@@ -462,6 +463,55 @@ TEST(Elasticsearch, QueuedWritesAndTheUptimeAreReported) {
   EXPECT_TRUE(facts.pending_work[0].essential);
   EXPECT_EQ(facts.processes.at(0).uptime, std::chrono::seconds(9));
   EXPECT_EQ(facts.histories.at(0).identity, "one");
+}
+
+TEST(Elasticsearch, RejectionsAreComparedWithCompletedWritesOnlyIfAllDataNodesAreListed) {
+  const auto completed = [](int data_nodes) {
+    auto server = node({.nodes = "a", .voters = "a", .data_nodes = data_nodes});
+    server[get(es::kNodePath)] =
+        http(R"({"nodes":{"a":{"roles":["master","data"],"thread_pool":{"write":{"completed":70}},)"
+             R"("indexing_pressure":{"memory":{"total":{"coordinating_rejections":8}}}}}})");
+    return TextCluster(kElasticsearch, {server}).round().facts->write_counts.at(0).completed;
+  };
+  EXPECT_EQ(completed(1), 70U);
+  EXPECT_EQ(completed(2), std::nullopt);
+}
+
+TEST(Elasticsearch, AVersionWithoutIndexingPressureIsProbedWithoutIt) {
+  auto server = node({.nodes = "a", .voters = "a", .data_nodes = 1});
+  server[get(es::node_path_without_indexing_pressure())] =
+      std::exchange(server[get(es::kNodePath)], http("unrecognized metric", "400 Bad Request"));
+  const TextCluster single(kElasticsearch, {server});
+  EXPECT_EQ(of_member(single, kClaim, 0), 1);
+  EXPECT_FALSE(single.round().facts->traits.observes_writes);
+}
+
+TEST(ElasticsearchReply, TheFloodStageIsARatioOrAnAmountOfFreeSpace) {
+  const auto limit = [](std::string_view level, std::string_view key, std::string_view value) {
+    const auto reply = fmt::format(
+        R"({{"defaults":{{"{0}watermark.flood_stage":"95%","{0}watermark.flood_stage.max_headroom":"-1"}},"{1}":{{"{0}{2}":"{3}"}}}})",
+        "cluster.routing.allocation.disk.", level, key, value);
+    return es::parse_flood_stage(reply).value().limit_of(102'400);
+  };
+  EXPECT_DOUBLE_EQ(limit("persistent", "threshold_enabled", "true"), 97'280);
+  EXPECT_DOUBLE_EQ(limit("persistent", "threshold_enabled", "false"), 102'400);
+  EXPECT_DOUBLE_EQ(limit("transient", "watermark.flood_stage", "0.5"), 51'200);
+  EXPECT_DOUBLE_EQ(limit("persistent", "watermark.flood_stage", "50KB"), 51'200);
+  EXPECT_DOUBLE_EQ(limit("persistent", "watermark.flood_stage.max_headroom", "1kb"), 101'376);
+}
+
+TEST(ElasticsearchReply, AShardLacksAReplicaOnlyIfNoneIsActiveOrRecovering) {
+  const auto without_replica = [](int replicas, int active, int initializing) {
+    const auto reply = fmt::format(
+        R"({{"indices":{{"logs":{{"status":"yellow","number_of_shards":3,"active_primary_shards":3,)"
+        R"("number_of_replicas":{},"active_shards":{},"initializing_shards":{}}}}}}})",
+        replicas, active, initializing);
+    return es::parse_index_health(reply).value().without_replica.count;
+  };
+  EXPECT_EQ(without_replica(1, 4, 0), 2U);
+  EXPECT_EQ(without_replica(1, 4, 2), 0U);
+  EXPECT_EQ(without_replica(2, 6, 0), 0U);
+  EXPECT_EQ(without_replica(0, 3, 0), 0U);
 }
 
 TEST(Elasticsearch, TheStateOfTheChecksOwnIndexIsNoOutage) {
