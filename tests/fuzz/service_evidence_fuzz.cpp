@@ -3,10 +3,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
+#include <string>
 #include <string_view>
 
 #include "probes/common/service/stored_history.hpp"
 #include "probes/host/wire/proc_storage.hpp"
+#include "probes/systems/cassandra/wire/cassandra_topology.hpp"
 #include "probes/systems/nats/wire/nats_client.hpp"
 #include "probes/systems/rabbitmq/wire/rabbitmq_reply.hpp"
 #include "probes/systems/redis/wire/redis_clients.hpp"
@@ -26,6 +28,13 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static_cast<void>(wire::read_redis_storage(text));
   if (const auto blocked = wire::read_redis_blocked_clients(text); blocked.without_timeout > blocked.all)
     std::abort();
+  // The first line is a node's tokens, and the rest is a keyspace's replication.
+  const std::string tokens(text.substr(0, text.find('\n')));
+  const wire::SqlRows rows{{{{"host_id", "a"},
+                             {"data_center", "east"},
+                             {"tokens", tokens},
+                             {"replication", std::string(text.substr(tokens.size()))}}}};
+  if (wire::CassandraTopology(rows, rows).lacks_quorum({"b"})) std::abort();
   static_cast<void>(wire::parse_mounts(text));
   static_cast<void>(wire::parse_disk_activity(text));
   static_cast<void>(wire::parse_oom_kills(text));

@@ -11,6 +11,9 @@
 #include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/write_check.hpp"
 #include "probes/systems/cassandra/cassandra_gaps.hpp"
+#include "probes/systems/cassandra/cassandra_identity.hpp"
+#include "probes/systems/cassandra/cassandra_mutations.hpp"
+#include "probes/systems/cassandra/cassandra_ranges.hpp"
 #include "probes/systems/cassandra/cassandra_ring.hpp"
 #include "probes/systems/cassandra/cassandra_staleness.hpp"
 #include "probes/systems/cassandra/cassandra_write_check.hpp"
@@ -30,6 +33,8 @@ struct CassandraOptions {
 Task<Result<void>> query_ring_view(CassandraConnection& node, CassandraState& into, SteadyTime deadline) {
   const auto peers = co_await node.query("SELECT peer, peer_port, host_id FROM system.peers_v2", deadline);
   if (!peers) co_return std::unexpected(peers.error());
+  into.has_listed_peers = peers->rows.has_value();
+  if (peers->rows) into.peers = *peers->rows;
   // The node looks up the host name of each new peer for this table, whichever columns are selected.
   auto gossip = co_await node.query_without_overlap(
       "SELECT address, port, generation, heartbeat, status_with_port FROM system_views.gossip_info",
@@ -37,7 +42,6 @@ Task<Result<void>> query_ring_view(CassandraConnection& node, CassandraState& in
   if (!gossip && gossip.error().kind() != ErrorKind::timeout) co_return std::unexpected(gossip.error());
 
   if (gossip && gossip->rows && peers->rows) {
-    into.peers = *peers->rows;
     into.gossip = std::move(*gossip->rows);
     co_return Result<void>();
   }
@@ -61,6 +65,8 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
         clock_profile_(options.clock_profile),
         same_(options.access),
         staleness_(context.memory.keep<CassandraStaleness>(options.table, options.table)),
+        identity_(context),
+        ranges_(context.pool),
         write_check_(context, options.write_check),
         connection_check_(context, ConnectionCheck::pace(options.access.tls.enabled)) {}
 
@@ -94,6 +100,7 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
     if (time && time->rows && !time->rows->empty())
       time->add_timing(node.name(), "cql", parse_uint64(time->rows->front()["millis"]),
                        std::chrono::milliseconds(1), answer.state.other_facts);
+    if (question().only.empty()) co_await mutations_.query(node, clock().steady(), requests);
     const auto view = co_await query_ring_view(node, answer.state, requests.next_deadline());
     if (!view) requests.failed(GapPart::membership, "its peers", view.error());
   }
@@ -128,6 +135,10 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
 
   Task<void> check_service(std::span<const NodeAnswer> answers, Facts& into, SteadyTime deadline) override {
     into.service.push_back(not_verified(Operation::read, "the monitoring role can read no replicated table"));
+    mutations_.add_facts(into);
+    co_await identity_.report(answers, size(), into);
+    if (!answers.empty()) co_await ranges_.amend(client_of(answers.front()), into, half_way(deadline));
+
     std::vector<std::string> coordinators;
     for (const auto& answer : answers) coordinators.push_back(answer.member);
     const WriteCheck::Connect connect = [this](const std::string& node) -> WriteCheck::Write {
@@ -150,6 +161,9 @@ class Cassandra final : public MemberProbe<CassandraConnection, CassandraState> 
   SameServer same_;
   Balancers balancers_;
   std::shared_ptr<CassandraStaleness> staleness_;
+  CassandraIdentity identity_;
+  CassandraMutations mutations_;
+  CassandraRanges ranges_;
   WriteCheck write_check_;
   ConnectionCheck connection_check_;
 };
@@ -210,7 +224,8 @@ const ProbeKind kCassandra{
     .system = "cassandra",
     .summary = "Cassandra 4.0 to 5.0, through CQL",
     .asks =
-        "system.local and system.peers_v2 (any role) and system_views.gossip_info (requires SELECT); with "
+        "system.local and system.peers_v2 (any role), and system_views.gossip_info and thread_pools (require "
+        "SELECT); system_schema.keyspaces (any role) while several nodes are down; with "
         "`staleness`, SELECT and MODIFY on the staleness table. The write check uses a second connection, "
         "and needs MODIFY on its table.",
     .metrics = kCassandraFamilies,

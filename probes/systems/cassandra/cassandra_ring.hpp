@@ -11,6 +11,7 @@ struct CassandraState {
   wire::SqlRows peers = {};
   std::optional<wire::SqlRows> gossip = std::nullopt;  ///< nothing: Cassandra 4.0, or a missing permission
   Facts other_facts = {};                              ///< its round trip, its clock and warnings
+  bool has_listed_peers = false;
 };
 
 /// Adds the nodes' schema versions and their views of each other. No table shows which peers a node considers

@@ -11,7 +11,7 @@ class Cassandra(Column):
     secret, named, permission = "cassandra.password", "staleness", "GRANT SELECT ON system_views.gossip_info"
     skips = {
         "failover": "The scenario needs a leader, and this system has none.",
-        "wiped": "Without a cluster ID, the daemon cannot detect that this system has lost its data.",
+        "wiped": "`tests/integration/cassandra/evidence_test.py` wipes a single node instead of a ring of three.",
     }
     write_check, failover_seconds = True, 20
     rebuilt_after = ("replaced",)

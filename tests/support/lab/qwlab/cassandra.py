@@ -42,6 +42,7 @@ def add_arguments(parser):
     parser.add_argument(
         "--client-cert", action="store_true", help=f"also serve TLS on port {TLS_PORT}, to clients with a certificate"
     )
+    parser.add_argument("--compress-log", action="store_true", help="compress the commit log, which is then not mapped")
     parser.add_argument("--replace", metavar="NODE", help="one new node in place of this dead one")
 
 
@@ -136,6 +137,8 @@ def _process(keeper, options, name):
         "commitlog_sync_period_in_ms": 10000,
         "commitlog_segment_size_in_mb": 8,
     }
+    if options.compress_log:
+        settings["commitlog_compression"] = {"class_name": "LZ4Compressor"}
     if options.auth:
         settings |= {"authenticator": "PasswordAuthenticator", "authorizer": "CassandraAuthorizer"}
     if options.client_cert:

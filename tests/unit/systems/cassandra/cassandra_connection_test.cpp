@@ -87,7 +87,7 @@ TEST_F(CassandraServer, TheStalenessCheckContinuesAfterAChangeOfMembers) {
 }
 
 TEST_F(CassandraServer, ANodeIsUpWhileAnOptionalStatementHangs) {
-  for (const auto* statement : {"currentTimestamp", "system.peers_v2", "gossip_info"}) {
+  for (const auto* statement : {"currentTimestamp", "thread_pools", "system.peers_v2", "gossip_info"}) {
     held_ = statement;
     const auto facts = ask(*create(kCassandra, {{"members", {start_node()}}}), std::chrono::seconds(1));
     EXPECT_EQ(facts.responded.size(), 1U) << statement;
