@@ -81,7 +81,8 @@ void source_fields(Fields& fields, AddressSources& sources) {
       "DNS names to resolve. A name that begins with `_` is an SRV name, whose records list the members and "
       "their ports. For HOST or HOST:PORT, each address is a member; with `tls`, the certificates must then "
       "include the addresses, unless `server_name` is set. A headless Service needs "
-      "`publishNotReadyAddresses: true`, or an unhealthy member drops out of the list.");
+      "`publishNotReadyAddresses: true`. Otherwise, an unhealthy member is probed only while the cluster "
+      "counts it as a voter or node, and until the daemon restarts.");
   sources.kubernetes = pod_source_fields(fields);
   fields.optional("addresses", &sources.addresses, "Static addresses, in addition to the discovered ones.");
   fields.optional("refresh", &sources.refresh,

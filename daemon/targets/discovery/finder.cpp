@@ -11,6 +11,7 @@
 #include "config/pod_source.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/effective_thresholds.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "daemon/targets/discovery/pod_api.hpp"
 
 namespace qw::members {
@@ -96,6 +97,35 @@ Task<void> look_for_names(const Clock& clock, net::Resolver& resolver, std::vect
   for (std::size_t i = 0; i < lists.size(); ++i) asked[i]->names = std::move(lists[i]);
 }
 
+/// By the cluster's own configuration. A member that was removed may still report the old size, so the
+/// smallest one counts.
+std::optional<std::size_t> reported_cluster_size(const Facts& facts) {
+  std::optional<std::size_t> size;
+  const auto add = [&size](std::size_t reported) { size = std::min(size.value_or(reported), reported); };
+  for (const auto& membership : facts.memberships) {
+    if (membership.scope.empty()) add(membership.voters + membership.learners);
+  }
+  for (const auto& view : facts.views) {
+    if (view.nodes) add(*view.nodes);
+  }
+  return size;
+}
+
+/// DNS drops a member that fails its health check, which is when it most needs to be probed.
+void keep_counted_members(const Tools& tools, Target& target) {
+  const auto round = tools.last_round ? tools.last_round(target.id) : nullptr;
+  if (round) target.cluster_size = reported_cluster_size(*round->facts).value_or(target.cluster_size);
+  for (auto& key : target.keys) {
+    const auto dropped = key.names.dropped_count();
+    if (dropped == 0) continue;
+    const auto known = sum_up(target, tools.clock.wall()).addresses.at(key.sources.key).size();
+    const auto listed = known - std::min(known, dropped);
+    // A name that never listed the whole cluster, such as that of a load balancer, may change freely.
+    const bool is_incomplete = listed < target.cluster_size && target.cluster_size <= known;
+    key.names.keep_dropped(is_incomplete ? target.cluster_size - listed : 0);
+  }
+}
+
 /// The API server is not contacted, and the service account of a Pod cannot be checked from outside.
 void check_api_logins(const config::TargetConfig& target, Checked& out) {
   for (const auto& sources : target.sources) {
@@ -125,6 +155,7 @@ std::vector<Target> targets_of(const config::Config& config, const Feeds& feeds,
     if (known != before.end() && known->group == target.group && same_places(*known, target)) {
       target.keys = known->keys;
       target.found = known->found;
+      target.cluster_size = known->cluster_size;
       if (known->config_fingerprint == one.fingerprint) target.plan = known->plan;
     }
     for (std::size_t i = 0; i < target.keys.size(); ++i) {
@@ -139,6 +170,7 @@ Task<void> look(Tools tools, std::shared_ptr<Targets> all, SteadyTime deadline) 
   if (all->targets.empty()) co_return;
   co_await look_at_files(tools.disk, all->targets);
   co_await look_for_names(tools.clock, tools.resolver, all->targets, deadline);
+  for (auto& target : all->targets) keep_counted_members(tools, target);
 }
 
 Discovered sum_up(const Target& target, WallTime now) {

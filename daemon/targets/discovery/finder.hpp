@@ -47,6 +47,7 @@ struct Target {
   std::optional<Discovered> found = std::nullopt;  ///< what it has now; nothing: nobody has looked yet
   /// The plan for `found`, kept for a group whose secrets become unreadable.
   std::shared_ptr<const config::FoundPlan> plan = nullptr;
+  std::size_t cluster_size = 0;            ///< as the members last reported it; 0 if they do not
   std::vector<Failure> failures = {};      ///< of the last look: why that may not be all
   std::vector<std::string> warnings = {};  ///< those of warnings_of() that were reported last
 };

@@ -2,6 +2,10 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <iterator>
+#include <set>
+
 #include "config/problems.hpp"
 #include "daemon/core/base/typed_text.hpp"
 #include "daemon/core/net/address.hpp"
@@ -69,11 +73,18 @@ Task<NameList> NameList::look(NameList list, net::Resolver& resolver, SteadyTime
                                                      : find_host(resolver, name.text, deadline));
   }
   auto answers = co_await async::all(std::move(tasks));
+  auto before = list.found().addresses;
+  list.dropped_.clear();
   for (std::size_t i = 0; i < answers.size(); ++i) {
     auto& name = list.names_[i];
     auto good = answers[i] ? canonical(list.rule_, std::move(*answers[i])) : std::move(answers[i]);
     name.problem = good ? "" : fmt::format("{}: {}", name.text, good.error().message());
     if (good) name.addresses = std::move(*good);
+  }
+  auto listed = list.found().addresses;
+  std::set<std::string> seen(std::make_move_iterator(listed.begin()), std::make_move_iterator(listed.end()));
+  for (auto& address : before) {
+    if (seen.insert(address).second) list.dropped_.push_back(std::move(address));
   }
   list.next_ = now + list.refresh_;
   co_return list;
@@ -85,7 +96,12 @@ Look NameList::found() const {
     out.addresses.insert(out.addresses.end(), name.addresses.begin(), name.addresses.end());
     if (!name.problem.empty()) out.problems.push_back(name.problem);
   }
+  out.addresses.insert(out.addresses.end(), dropped_.begin(), dropped_.end());
   return out;
+}
+
+void NameList::keep_dropped(std::size_t count) {
+  dropped_.resize(std::min(count, dropped_.size()));
 }
 
 }  // namespace qw::members

@@ -17,8 +17,11 @@ class NameList {
   bool due(SteadyTime now) const { return !names_.empty() && now >= next_; }
   /// Asks for all names at the same time, by `deadline`. A name without an answer keeps what it gave last.
   static Task<NameList> look(NameList list, net::Resolver& resolver, SteadyTime now, SteadyTime deadline);
-  /// What the last look found.
+  /// What the last look found, and the dropped addresses that are kept.
   Look found() const;
+  std::size_t dropped_count() const { return dropped_.size(); }
+  /// Forgets the addresses that DNS no longer lists, except the `count` that it dropped last.
+  void keep_dropped(std::size_t count);
 
  private:
   struct Name {
@@ -28,6 +31,7 @@ class NameList {
   };
 
   std::vector<Name> names_;
+  std::vector<std::string> dropped_;  ///< the latest first
   config::AddressRule rule_;
   Nanoseconds refresh_;
   SteadyTime next_ = SteadyTime::min();

@@ -7,6 +7,7 @@
 #include <array>
 
 #include "daemon/core/base/time.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "tests/unit/config/scratch_folder.hpp"
 #include "tests/unit/core/net/dns_server.hpp"
 #include "tests/unit/history/journal/blocked_lane.hpp"
@@ -54,7 +55,11 @@ class WatchTest : public net::test::LoopbackTest {
         net::Resolver::Options{
             .servers = dns_->address(), .try_timeout = std::chrono::milliseconds(50), .tries = 1});
     watch_ = std::make_unique<Watch>(
-        Tools{.clock = clock_, .resolver = *resolver_, .pool = *pool_, .disk = *pool_},
+        Tools{.clock = clock_,
+              .resolver = *resolver_,
+              .pool = *pool_,
+              .disk = *pool_,
+              .last_round = [this](const TargetId&) { return round_; }},
         Watch::Told{
             .changed = [this](const TargetId&, const config::FoundPlan& plan, std::uint64_t) -> Result<void> {
               if (refuse_) return fail(ErrorKind::config, "ca_file: gone");
@@ -87,6 +92,11 @@ class WatchTest : public net::test::LoopbackTest {
     co_await watch.look_once();
     co_return true;
   }
+  void report_voters(unsigned voters) {
+    auto round = std::make_shared<Round>();
+    round->facts->memberships.push_back({.member = "a", .asked = {}, .lineage = {}, .voters = voters});
+    round_ = std::move(round);
+  }
   Texts news() { return std::exchange(news_, {}); }
   void put(const std::string& name, const std::string& text) {
     const auto beside = folder_.write(name + ".new", text);
@@ -99,6 +109,7 @@ class WatchTest : public net::test::LoopbackTest {
   std::unique_ptr<async::WorkerPool> pool_ = std::make_unique<async::WorkerPool>(1);
   std::unique_ptr<net::Resolver> resolver_;
   std::unique_ptr<Watch> watch_;
+  RoundPtr round_;
   Texts now_;
   std::uint64_t fingerprint_ = 0;
   bool refuse_ = false;
@@ -145,6 +156,25 @@ TEST_F(WatchTest, NamesAreAskedForAgainWhenTheirTimeHasCome) {
     return now_.size() == 2;
   }));
   EXPECT_THAT(news(), ElementsAre("changed: 10.0.0.1:7, 10.0.0.2:7 (10.0.0.2:7 is new)"));
+}
+
+TEST_F(WatchTest, AMemberThatDnsDropsStaysWhileTheClusterCountsIt) {
+  const auto becomes = [this](const Texts& members) {
+    return loop().until([&] {
+      look();
+      return now_ == members;
+    });
+  };
+  dns_->records()["pond.example"] = {{"10.0.0.1", "10.0.0.2", "10.0.0.3"}, 1};
+  take("{dns: [pond.example]}");
+  report_voters(3);
+  dns_->records()["pond.example"] = {{"10.0.0.1", "10.0.0.4"}, 1};
+  ASSERT_TRUE(becomes({"10.0.0.1:7", "10.0.0.2:7", "10.0.0.4:7"})) << "one is replaced, and one is down";
+  report_voters(2);
+  ASSERT_TRUE(becomes({"10.0.0.1:7", "10.0.0.4:7"}));
+  report_voters(5);
+  dns_->records()["pond.example"] = {{"10.0.0.1", "10.0.0.5"}, 1};
+  EXPECT_TRUE(becomes({"10.0.0.1:7", "10.0.0.5:7"})) << "the name has never listed the whole cluster";
 }
 
 TEST_F(WatchTest, AFileSystemThatHangsKeepsTheMembersAndIsReported) {
