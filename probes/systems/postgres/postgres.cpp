@@ -31,6 +31,7 @@
 #include "probes/probe.hpp"
 #include "probes/signals/leadership/side_metrics.hpp"
 #include "probes/systems/postgres/postgres_cluster.hpp"
+#include "probes/systems/postgres/postgres_disk_check.hpp"
 #include "probes/systems/postgres/postgres_failover.hpp"
 #include "probes/systems/postgres/postgres_patroni.hpp"
 #include "probes/systems/postgres/postgres_requirements.hpp"
@@ -138,6 +139,7 @@ class PostgresProbe final : public Probe {
     if (failover_->is_service()) mark_managed_service(members_.size(), facts.traits);
     if (second_look) co_return facts;
     if (question.risks) add_requirements(outcomes, facts);
+    check_disks(outcomes, facts);
     co_await check_writes(facts, deadline);
     co_await check_connections(facts, deadline);
     co_return facts;
@@ -155,6 +157,7 @@ class PostgresProbe final : public Probe {
     PostgresWrites writes = {};
     std::shared_ptr<PostgresRenewal> renewal = nullptr;
     bool has_subscriptions = true;
+    PostgresDiskCheck disk = {};
 
     void renew() {
       if (renewal && std::exchange(renewal->is_due, false)) connection.take_session(renewal->connection);
@@ -219,6 +222,19 @@ class PostgresProbe final : public Probe {
           hint("the primary has removed the WAL that this standby needs next: restore it from an archive, or "
                "rebuild the standby with pg_basebackup",
                standby.member));
+    }
+  }
+
+  /// The write check, if it runs, makes the same temporary file.
+  void check_disks(const std::vector<PostgresOutcome>& outcomes, Facts& into) {
+    for (const auto& outcome : outcomes) {
+      Member& member = member_named(outcome.member);
+      const bool is_alias = !std::ranges::contains(into.claims, outcome.member, &LeadershipClaim::member);
+      if (is_postgres_primary(outcome) && !is_alias && !write_check_.uses(member.name)) {
+        member.disk.run(*outcome.said, member.connection, context_, into);
+      } else if (outcome.said) {
+        member.disk = {};
+      }
     }
   }
 
@@ -465,7 +481,8 @@ const ProbeKind kPostgres{
         "pg_stat_replication, pg_stat_wal_receiver, pg_stat_activity, pg_replication_slots and system "
         "functions, over one persistent connection per server (a role in pg_monitor). Measuring how far two "
         "primaries have diverged also requires REPLICATION and a replication line in pg_hba.conf "
-        "(TIMELINE_HISTORY), or EXECUTE on pg_read_file(text) with pg_read_server_files. The write check "
+        "(TIMELINE_HISTORY), or EXECUTE on pg_read_file(text) with pg_read_server_files. After a rollback, a "
+        "second connection to the primary runs a query that writes a temporary file. The write check "
         "uses a second connection to the primary, and needs no further privilege.",
     .metrics = kFamilies,
     .read = &read,

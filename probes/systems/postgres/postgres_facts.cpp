@@ -228,6 +228,7 @@ void read_flush(const PostgresTable& table, PostgresSaid& into) {
   const Row row(table.front());
   into.activity.flushed = row.lsn(FlushColumn::flushed);
   into.activity.received = row.lsn(FlushColumn::received);
+  into.last_write_failed = row.flag(FlushColumn::aborted);
 }
 
 void read_subscriptions(const PostgresTable& table, PostgresSaid& into) {

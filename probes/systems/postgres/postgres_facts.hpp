@@ -111,9 +111,10 @@ struct PostgresSaid {
   WallTime received_wall;
 
   bool in_recovery = false;
-  bool read_only = false;     ///< a primary whose configuration makes transactions read-only by default
-  std::uint64_t started = 0;  ///< the process, in microseconds: not the one of before a restart
-  std::uint64_t port = 0;     ///< at which it listens
+  bool last_write_failed = false;  ///< the newest finished transaction with an ID was rolled back
+  bool read_only = false;          ///< a primary whose configuration makes transactions read-only by default
+  std::uint64_t started = 0;       ///< the process, in microseconds: not the one of before a restart
+  std::uint64_t port = 0;          ///< at which it listens
   std::optional<WallTime> clock;
   Nanoseconds apply_delay{};           ///< by which a standby was told to stay behind
   Nanoseconds receiver_timeout{};      ///< the receiver asks for a message at half of it; 0: never

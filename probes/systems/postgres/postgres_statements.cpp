@@ -90,7 +90,9 @@ constexpr std::string_view kCommits =
 
 // Amazon Aurora refuses these functions, so they must not share a statement with the limits.
 constexpr std::string_view kFlush =
-    "SELECT CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_flush_lsn() END, pg_last_wal_receive_lsn()";
+    "SELECT CASE WHEN NOT pg_is_in_recovery() THEN pg_current_wal_flush_lsn() END, pg_last_wal_receive_lsn(),"
+    " CASE WHEN NOT pg_is_in_recovery() THEN"
+    "  (txid_status(txid_snapshot_xmax(txid_current_snapshot()) - 1) = 'aborted')::int END";
 
 // Wait events changed their case in versions 13 and 17. The server stops assigning IDs at a fixed distance
 // from the wraparound, and ignores databases whose DROP was interrupted (datconnlimit -2).

@@ -93,7 +93,7 @@ struct CommitColumn {
   enum : std::size_t { process, began };
 };
 struct FlushColumn {
-  enum : std::size_t { flushed, received };
+  enum : std::size_t { flushed, received, aborted };
 };
 struct ActivityColumn {
   enum : std::size_t {

@@ -14,7 +14,7 @@ class Postgres(Column):
     secret, permission, stop_signal, split_brain = "postgres.password", "GRANT pg_monitor", signal.SIGINT, True
     skips = {"deleted": "The `deleted` scenario needs a lock, queue or stream, and this setup has none."}
     rebuilt_after = ("failover", "partition", "routine")
-    write_check, needs_write_check = True, ("disk_full",)
+    write_check = True
 
     client = None  # the psql process of accepts_write()
 
