@@ -56,6 +56,8 @@ constexpr std::string_view kMysqlStatus =
     "'Rpl_semi_sync_replica_status','wsrep_cluster_weight',"
     "'Innodb_lsn_current','Innodb_lsn_flushed','Innodb_redo_log_current_lsn','Innodb_redo_log_flushed_to_"
     "disk_lsn',"
+    "'Threads_running','Innodb_row_lock_current_waits','Handler_write','Handler_update','Handler_delete',"
+    "'Innodb_rows_inserted','Innodb_rows_updated','Innodb_rows_deleted','Key_write_requests',"
     "'wsrep_flow_control_requested',"
     "'wsrep_flow_control_active','wsrep_local_send_queue','wsrep_last_committed','Connection_errors_max_"
     "connections')";

@@ -126,6 +126,13 @@ void MysqlService::add_evidence(const MysqlAnswer& answer, bool is_primary, Fact
   if (flushes_often && number(flushed) && written > number(flushed))
     add_waiting(is_primary, "changes wait for a redo log write", 1, values[flushed], /*on_disk=*/true);
 
+  auto& inserts = servers_.at(answer.member)->inserts;
+  if (is_primary) {
+    inserts.observe(answer, into);
+  } else {
+    inserts = {};
+  }
+
   const auto rejected = number("connection_errors_max_connections");
   const auto before = std::exchange(servers_.at(answer.member)->rejected_connections, rejected);
   // MariaDB does not count the clients that it rejects after their login.

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "probes/probe_memory.hpp"
+#include "probes/systems/mysql/mysql_blocked_inserts.hpp"
 #include "probes/systems/mysql/mysql_read_only.hpp"
 #include "probes/systems/mysql/mysql_state.hpp"
 
@@ -26,6 +27,7 @@ class MysqlService {
   struct Server {
     std::optional<std::uint64_t> rejected_connections;
     bool was_primary = false;
+    MysqlBlockedInserts inserts;
   };
   std::optional<std::string> find_primary(std::span<const MysqlAnswer> answers, const Facts& facts);
   void add_evidence(const MysqlAnswer& answer, bool is_primary, Facts& into);

@@ -66,6 +66,28 @@ TEST_F(MysqlWrites, ARebuiltServerThatIsAloneIsNeitherThePrimaryNorAReset) {
   EXPECT_TRUE(facts_.histories.empty());
 }
 
+TEST_F(MysqlWrites, OnlyInsertsThatWriteNoRowAndKeepRunningAreWaiting) {
+  add_replicated();
+  const auto waiting = [this](int statements, int rows, int threads, int row_locks = 0) {
+    set("a", "com_insert", statements);
+    set("a", "innodb_rows_inserted", rows);
+    set("a", "threads_running", threads);
+    set("a", "innodb_row_lock_current_waits", row_locks);
+    writers();
+    return facts_.pending_work.empty() ? 0 : facts_.pending_work.front().waiting;
+  };
+  EXPECT_EQ(waiting(100, 100, 4), 0U);
+  EXPECT_EQ(waiting(101, 101, 9), 0U) << "a job records its start, and runs long queries";
+  EXPECT_EQ(waiting(120, 101, 9), 0U) << "the application's inserts are invalid";
+  EXPECT_EQ(waiting(120, 101, 4), 0U);
+  EXPECT_EQ(waiting(123, 101, 7, 3), 0U) << "row locks";
+  EXPECT_EQ(waiting(130, 111, 4), 0U);
+  EXPECT_EQ(waiting(140, 116, 10), 5U) << "the lock began between two polls";
+  EXPECT_EQ(waiting(140, 116, 10), 5U);
+  EXPECT_TRUE(facts_.pending_work.front().may_be_routine);
+  EXPECT_EQ(waiting(141, 122, 4), 0U);
+}
+
 TEST_F(MysqlWrites, AnUnflushedRedoLogAndRejectedConnectionsAreReported) {
   add_replicated();
   set("a", "innodb_redo_log_current_lsn", 900);

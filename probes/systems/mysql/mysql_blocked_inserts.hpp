@@ -1,0 +1,31 @@
+#pragma once
+#include <cstdint>
+#include <optional>
+
+#include "probes/systems/mysql/mysql_state.hpp"
+
+namespace qw::probes {
+
+/// Counts the clients that wait for a lock on a whole table or server, such as that of FLUSH TABLES WITH READ
+/// LOCK. The monitoring account cannot list sessions, so this compares counters: an INSERT has started, has
+/// written no row, and has left a thread running. An UPDATE or a DELETE proves nothing, because it may match
+/// no row.
+class MysqlBlockedInserts {
+ public:
+  /// Call it with each response of a primary.
+  void observe(const MysqlAnswer& answer, Facts& into);
+
+ private:
+  struct Counters {
+    std::int64_t statements = 0;
+    std::int64_t rows = 0;     ///< inserted
+    std::int64_t changes = 0;  ///< of any kind
+    std::int64_t threads = 0;  ///< that run, and wait for no row lock
+  };
+  static std::optional<Counters> read(const MysqlState& state);
+
+  std::optional<Counters> last_;
+  Counters before_;  ///< before the clients began to wait
+};
+
+}  // namespace qw::probes
