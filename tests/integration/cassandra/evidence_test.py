@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """What Cassandra shows without the write check. These tests have recordings in tests/replay/traces."""
 
 from support.default_daemons import DefaultDaemons, clients, deep

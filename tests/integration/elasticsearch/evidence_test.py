@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """What OpenSearch shows without the write check. This test has recordings in tests/replay/traces."""
 
 from support.default_daemons import DefaultDaemons, clients, deep

@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """What MongoDB shows without the write check. These tests have recordings in tests/replay/traces."""
 
 import contextlib

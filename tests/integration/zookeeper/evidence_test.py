@@ -1,4 +1,4 @@
-#!/usr/bin/env -S PYTHONPATH=tests /usr/bin/python3 -B
+#!/usr/bin/env tests/python
 """What a standalone ZooKeeper server shows without the write check. This test has recordings in tests/replay/traces."""
 
 import socket
