@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <set>
 #include <utility>
 
 #include "daemon/core/base/name_some.hpp"
@@ -12,6 +11,7 @@
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/service_checks.hpp"
 #include "daemon/core/model/system_profile.hpp"
+#include "daemon/core/model/unlisted_replicas.hpp"
 #include "daemon/core/model/unlisted_voters.hpp"
 
 namespace qw {
@@ -28,36 +28,16 @@ constexpr std::array<BlindSpotNames, 5> kBlindSpotNames{
      {.id = "unknown_election_timeout", .title = "unknown election timeout"},
      {.id = "unverified_writes", .title = "unverified writes"}}};
 
-/// Only a replica that could accept writes beside its leader matters here.
 std::string describe_unlisted_replicas(const Facts& facts) {
-  if (facts.traits.fencing == Fencing::fenced) return {};
-  std::set<std::string_view> reported, unmatched;
-  for (const auto& position : facts.positions) {
-    if (position.role == Role::replica && position.reported_by != position.member)
-      reported.insert(position.member);
-  }
-  auto unlisted = reported;
-  for (const auto& fact : facts.responded) unlisted.erase(fact.member);
+  const auto [unlisted, unmatched] = find_unlisted_replicas(facts);
+  if (unlisted.size() <= unmatched) return {};
 
-  // The leader may know a listed member by another name.
-  for (const auto& fact : facts.unanswered) {
-    unlisted.erase(fact.member);
-    if (!reported.contains(fact.member)) unmatched.insert(fact.member);
-  }
-  for (const auto& position : facts.positions) {
-    if (position.reported_by != position.member) continue;
-    unlisted.erase(position.member);
-    if (position.role == Role::replica && position.link != Link::down && !reported.contains(position.member))
-      unmatched.insert(position.member);
-  }
-  if (unlisted.size() <= unmatched.size()) return {};
-
-  const auto count = unlisted.size() - unmatched.size();
+  const auto count = unlisted.size() - unmatched;
   return fmt::format(
       "The target does not list {}the replica{} {}, so a promotion or a split brain would go unnoticed. Add "
       "{} to "
       "`members`.",
-      unmatched.empty() ? "" : fmt::format("{} of ", count), unlisted.size() == 1 ? "" : "s",
+      unmatched == 0 ? "" : fmt::format("{} of ", count), unlisted.size() == 1 ? "" : "s",
       name_some(unlisted), count == 1 ? "its address" : "their addresses");
 }
 

@@ -240,6 +240,8 @@ struct ReplicaPosition {
   std::optional<std::uint64_t> source_position = std::nullopt;
   /// How far the replica has received the log. `position` is how far it has applied it.
   std::optional<std::uint64_t> received = std::nullopt;
+  /// Of a replica that is no member, if `member` is only the name that it gave itself.
+  std::string address = {};
 };
 
 /// A look at a member's clock. The offset lies within [remote_sent - local_received, remote + resolution -

@@ -335,6 +335,7 @@ void fields(auto& io, Is<ReplicaPosition> auto& x) {
   io.text("source", x.source, Text::member);
   io("source_position", x.source_position);
   io("received", x.received);
+  io.text("address", x.address, Text::member);
 }
 
 void fields(auto& io, Is<Commit> auto& x) {

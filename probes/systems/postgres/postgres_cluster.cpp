@@ -315,6 +315,7 @@ void PostgresCluster::add_senders(const PostgresSaid& said, Facts& into) const {
     const bool flows = sender.state == "streaming" || sender.state == "catchup";
     ReplicaPosition position;
     position.member = std::move(name);
+    if (!member) position.address = sender.address;
     position.reported_by = said.member;
     position.asked = said.asked;
     position.role = Role::replica;
