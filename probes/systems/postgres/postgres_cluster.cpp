@@ -38,6 +38,7 @@ PostgresCluster::PostgresCluster(const std::vector<net::HostPort>& members, bool
       streams_(members, memory),
       links_(members_, memory),
       histories_(memory.keep<Histories>()),
+      discards_(memory.keep<PostgresDiscards>()),
       kept_(memory.keep_each<Kept>(members_)) {}
 
 const PostgresCluster::Kept& PostgresCluster::kept_for(std::string_view name) const {
@@ -118,8 +119,28 @@ Facts PostgresCluster::read(const std::vector<PostgresOutcome>& outcomes) {
                             .remote = *said.clock,
                             .resolution = std::chrono::microseconds(1)});
   }
+  add_discards(outcomes, facts);
   same_.join(facts);
   return facts;
+}
+
+void PostgresCluster::add_discards(const std::vector<PostgresOutcome>& outcomes, Facts& into) {
+  std::vector<const PostgresSaid*> primaries;
+  for (const auto& outcome : outcomes) {
+    if (!outcome.said || same_.representative(outcome.member) != outcome.member) continue;
+    if (!outcome.said->in_recovery) {
+      primaries.push_back(&*outcome.said);
+    } else if (const auto& standby = *kept_for(outcome.member).standby; standby.link == Link::up) {
+      discards_->observe_standby(*outcome.said, same_.representative(standby.sender));
+    }
+  }
+  // With the history, the split brain's signal measures the loss.
+  if (primaries.size() == 2 && primaries.front()->system == primaries.back()->system &&
+      std::ranges::any_of(primaries, [this](const auto* primary) { return hides_history(*primary); })) {
+    discards_->observe_primary(*primaries.front(), primaries.back()->member);
+    discards_->observe_primary(*primaries.back(), primaries.front()->member);
+  }
+  if (!outcomes.empty()) discards_->add_facts(outcomes.front().asked.received, into);
 }
 
 void PostgresCluster::learn(const std::vector<PostgresOutcome>& outcomes) {

@@ -10,6 +10,7 @@
 
 #include "probes/common/members/same_server.hpp"
 #include "probes/systems/postgres/postgres_consumers.hpp"
+#include "probes/systems/postgres/postgres_discards.hpp"
 #include "probes/systems/postgres/postgres_facts.hpp"
 #include "probes/systems/postgres/postgres_links.hpp"
 #include "probes/systems/postgres/postgres_read_only.hpp"
@@ -92,6 +93,7 @@ class PostgresCluster {
   std::optional<std::uint64_t> end_of(const Timeline& timeline) const;
   void add_senders(const PostgresSaid& said, Facts& into) const;
   std::span<const PostgresSlot> primary_slots_for(const PostgresSaid& said) const;
+  void add_discards(const std::vector<PostgresOutcome>& outcomes, Facts& into);
   bool hides_history(const PostgresSaid& said) const;
   std::optional<Fork> fork_of(const PostgresSaid& leader) const;
 
@@ -100,6 +102,7 @@ class PostgresCluster {
   PostgresStreams streams_;
   PostgresLinks links_;
   std::shared_ptr<Histories> histories_;
+  std::shared_ptr<PostgresDiscards> discards_;
   ProbeMemory::ByMember<Kept> kept_;
   std::map<std::string, std::vector<PostgresStream>> receivers_;  ///< of this look, by sender
   std::map<Timeline, std::string> named_leaders_;  ///< as first named, where nobody says that it leads

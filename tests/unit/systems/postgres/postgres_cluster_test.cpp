@@ -78,6 +78,24 @@ std::set<std::string> replicas_in(const Facts& facts) {
   return names;
 }
 
+TEST_F(PostgresClusterTest, APrimaryThatCommitsInASplitBrainAndRejoinsHasDiscardedWrites) {
+  const auto split_and_repair = [this](int polls_with_commits) {
+    for (int i = 0; i < 5; ++i) {
+      auto promoted = responding(1, primary_rows("000000020000000000000003"));
+      promoted.said->writes = i < polls_with_commits ? ClientWrites::some : ClientWrites::none;
+      EXPECT_TRUE(poll({responding(0, primary_rows()), std::move(promoted)}).discarded_writes.empty());
+    }
+    EXPECT_TRUE(poll({responding(0, primary_rows()), unreachable(1)}).discarded_writes.empty());
+    auto kept = primary_rows();
+    kept.senders = {sender("walreceiver", "10.0.0.2", "streaming", "12:00:00")};
+    return poll({responding(0, kept), responding(1, standby_rows())}).discarded_writes;
+  };
+  EXPECT_TRUE(split_and_repair(2).empty());
+  const auto discarded = split_and_repair(3);
+  ASSERT_EQ(discarded.size(), 1U);
+  EXPECT_EQ(discarded.front().member, kSecond);
+}
+
 TEST_F(PostgresClusterTest, ReportsRolesPositionsAndClocks) {
   auto primary = primary_rows();
   primary.senders = {sender("walreceiver", "10.0.0.2", "streaming", "12:00:00"),
