@@ -127,7 +127,7 @@ target_sources(deep_limits PRIVATE bench/loop_hold/cost.cpp unit/app/support.cpp
 file(GLOB_RECURSE scripts CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} e2e/*_test.py integration/*_test.py)
 foreach(script IN LISTS scripts ITEMS smoke_test.py replay/campaign_test.py replay/campaign_plan_test.py
     replay/causes_test.py replay/corpus_test.py replay/every_alert_test.py replay/host_silence_test.py
-    replay/dropped_alert_test.py replay/target_labels_test.py replay/untidy_test.py)
+    replay/dropped_alert_test.py replay/evidence_test.py replay/target_labels_test.py replay/untidy_test.py)
   string(REGEX REPLACE "_test\\.py$" "" name ${script})
   qw_script_test(${name} ${script})
 endforeach()

@@ -7,7 +7,8 @@ namespace qw::profiles::redis {
 inline constexpr ProblemProfile kProblems[] = {
     {.code = ProblemCode::writes_failing,
      .first_step = "For OOM, raise maxmemory if the host has free memory. For MISCONF, check the disk. For "
-                   "too few replicas, reconnect them. For an unfinished FAILOVER, run FAILOVER ABORT. Do not "
+                   "too few replicas, reconnect them. For an unfinished FAILOVER, run FAILOVER ABORT, and "
+                   "for a pause, CLIENT UNPAUSE. Do not "
                    "restart the primary, which loses unsaved data."},
     {.code = ProblemCode::link_down,
      .first_step = "Read the replica's log for the reason why it cannot synchronize. If the primary has "

@@ -1,5 +1,5 @@
 #!/usr/bin/env tests/python
-"""What Cassandra shows without the write check. These tests have recordings in tests/replay/traces."""
+"""What Cassandra shows without the write check. These tests have recordings in tests/replay/evidence."""
 
 from support.default_daemons import DefaultDaemons, clients, deep
 from support.lab.qwlab import ask, cassandra

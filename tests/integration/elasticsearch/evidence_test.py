@@ -1,5 +1,5 @@
 #!/usr/bin/env tests/python
-"""What OpenSearch shows without the write check. This test has recordings in tests/replay/traces."""
+"""What OpenSearch shows without the write check. This test has recordings in tests/replay/evidence."""
 
 from support.default_daemons import DefaultDaemons, clients, deep
 from support.lab.qwlab.opensearch import request

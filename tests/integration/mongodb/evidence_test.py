@@ -1,5 +1,5 @@
 #!/usr/bin/env tests/python
-"""What MongoDB shows without the write check. These tests have recordings in tests/replay/traces."""
+"""What MongoDB shows without the write check. These tests have recordings in tests/replay/evidence."""
 
 import contextlib
 
@@ -7,6 +7,7 @@ from integration.mongodb.mongodb_cluster import MongoCluster, eventually, of
 from support.default_daemons import ROUNDS_UNTIL_A_PAGE, DefaultDaemons, clients, deep
 from support.lab.qwlab import mongodb
 from support.lab.qwlab.mongodb_wire import Client
+from support.waiting import PATIENCE, until
 from support.watching import main
 
 
@@ -55,7 +56,11 @@ class Evidence(MongoCluster, DefaultDaemons):
 
         daemon = self.watch_as("hung")
         with application(primary, 3), self.locked(primary):
-            self.await_page(daemon, "WritesFailing", "fsyncLock")
+            # A write that the lock catches before its commit raises CommitsHang, which is then the only page.
+            daemon.expect_text("writes wait for a lock, such as that of fsyncLock")
+            until(daemon.fired, PATIENCE, "the page")
+            daemon.rounds(ROUNDS_UNTIL_A_PAGE)
+            self.assertIn(daemon.fired(), ({"WritesFailing"}, {"CommitsHang"}))
         daemon.expect_resolved()
 
     def test_write_block(self):

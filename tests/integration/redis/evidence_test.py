@@ -1,5 +1,5 @@
 #!/usr/bin/env tests/python
-"""What Redis shows without the write check. These tests have recordings in tests/replay/traces."""
+"""What Redis shows without the write check. These tests have recordings in tests/replay/evidence."""
 
 import contextlib
 import socket

@@ -1,5 +1,5 @@
 #!/usr/bin/env tests/python
-"""What a standalone ZooKeeper server shows without the write check. This test has recordings in tests/replay/traces."""
+"""What a standalone ZooKeeper server shows without the write check. This test has recordings in tests/replay/evidence."""
 
 import socket
 import struct

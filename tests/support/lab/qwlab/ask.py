@@ -39,7 +39,7 @@ def exchange(method, address, port, path, body, headers, context, timeout):
         connection.request(method, path, body, headers)
         response = connection.getresponse()
         text = response.read()
-        if response.status not in (200, 201):
+        if response.status not in (200, 201, 204):
             raise NotReady(f"{path}: HTTP {response.status}: {text[:300].decode(errors='replace')}")
         return json.loads(text or "null")
     except (OSError, http.client.HTTPException, ValueError) as problem:
