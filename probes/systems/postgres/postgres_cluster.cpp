@@ -128,11 +128,14 @@ void PostgresCluster::add_discards(const std::vector<PostgresOutcome>& outcomes,
   std::vector<const PostgresSaid*> primaries;
   for (const auto& outcome : outcomes) {
     if (!outcome.said || same_.representative(outcome.member) != outcome.member) continue;
-    if (!outcome.said->in_recovery) {
-      primaries.push_back(&*outcome.said);
-    } else if (const auto& standby = *kept_for(outcome.member).standby; standby.link == Link::up) {
-      discards_->observe_standby(*outcome.said, same_.representative(standby.sender));
-    }
+    const auto& server = *outcome.said;
+    if (!server.in_recovery) primaries.push_back(&server);
+    if (!server.in_recovery || !server.receiver || server.receiver->status != "streaming") continue;
+    // A server that was not rewound keeps requesting its own timeline.
+    const auto sender = same_.representative(kept_for(server.member).standby->sender);
+    const auto& source = kept_for(sender).leading;
+    if (source && server.receiver->timeline == source->timeline.second)
+      discards_->observe_standby(server, sender);
   }
   // With the history, the split brain's signal measures the loss.
   if (primaries.size() == 2 && primaries.front()->system == primaries.back()->system &&
