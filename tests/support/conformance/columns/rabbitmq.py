@@ -13,7 +13,7 @@ class Rabbitmq(QueueColumn):
     skips = {
         "wiped": "The daemon cannot detect that RabbitMQ has lost its data, because its account cannot read the cluster ID."
     }
-    write_check, failover_seconds = True, 60
+    write_check, failover_seconds, needs_write_check = True, 60, ("disk_frozen",)
 
     def prepare(self):
         self.variables = {"RABBITMQ_URL": f"http://{self.members()[0]}", "RABBITMQ_ADMIN": "guest:guest"}
@@ -73,12 +73,11 @@ class Rabbitmq(QueueColumn):
         return self.names
 
     def keys(self):
-        """The client of the disk scenarios writes to a queue of its own, which the target must include."""
         return {
             "members": self.members(),
             "username": "quorumwatch",
             "password_file": self.secret,
-            "queues": {"include": [".*" if self.has_disks else self.named]},
+            "queues": {"include": [self.named]},
         }
 
     def tool(self, program, words):
