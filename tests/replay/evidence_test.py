@@ -13,6 +13,9 @@ from support.paths import DAEMON
 RECORDINGS = Path(__file__).resolve().parent / "evidence"
 # For each recording, all alerts that fire: the name, the severity and a part of the description.
 EXPECTED = {
+    "cassandra-frozen-disk": [("WritesFailing", "critical", "writes wait in MutationStage")],
+    "cassandra-lost-range": [("QuorumLost", "critical", "some data has fewer available replicas than its quorum")],
+    "cassandra-wiped": [("ClusterReset", "critical", "a different cluster identity")],
     "kafka-lost-quorum": [
         ("PartitionsUnderMinIsr", "critical", "broker 1"),
         ("WritesFailing", "critical", "no active KRaft controller"),
@@ -30,14 +33,22 @@ EXPECTED = {
     "nats-blocked-port": [("ReadsFailing", "critical", "client port 4222")],
     "nats-port-closed-to-the-daemon": [],
     "nats-lost-volume": [("ClusterReset", "critical", "orders")],
+    "opensearch-circuit-breaker": [("WritesFailing", "critical", "circuit breaker")],
+    "opensearch-indexing-pressure": [("WritesFailing", "critical", "indexing pressure")],
+    "opensearch-routine": [],
     "postgres-rollbacks": [],
     "rabbitmq-frozen-disk": [("WritesFailing", "critical", "publishers wait for confirmations")],
+    "rabbitmq-full-queue": [
+        ("QueueUnattended", "warning", "orders/new"),
+        ("WritesFailing", "warning", "orders/new; also, new connections of the user guest fail"),
+    ],
     "rabbitmq-two-frozen-nodes": [("QuorumLost", "critical", "1 of 3")],
     "redis-hung-pause": [("WritesFailing", "critical", "CLIENT PAUSE")],
     "redis-short-pause": [],
     "redis-blocking-workers": [],
     "redis-empty-shard": [("ClusterReset", "critical", "0-5460")],
     "redis-seed-is-down": [],
+    "zookeeper-frozen-disk": [("WritesFailing", "critical", "wait for the transaction log")],
 }
 
 

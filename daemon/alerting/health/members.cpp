@@ -291,8 +291,13 @@ void find_failing_member_requests(Survey& survey) {
       continue;
 
     auto text = fmt::format("{}s through {} keep failing", operation, survey.with_host(member));
-    for (const auto* failure : survey.select(metric::kServiceFailureInfo, "member", member)) {
+    const auto failures = survey.select(metric::kServiceFailureInfo, "member", member);
+    for (const auto* failure : failures) {
       if (label(failure, "operation") == operation) text += fmt::format(": {}", label(failure, "reason"));
+    }
+    for (const auto* failure : failures) {
+      if (both_fail && !text.contains(label(failure, "reason")))
+        text += fmt::format("; also, {}", label(failure, "reason"));
     }
     auto& problem = survey.add(
         operation == "read" ? ProblemCode::member_reads_failing : ProblemCode::member_writes_failing, sample,

@@ -138,7 +138,9 @@ void find_lost_quorum(Survey& survey) {
        survey.select(metric::kQuorumFailuresTolerated, [](double spare) { return spare < 0; })) {
     const bool still_serves = survey.profile().serves_without_quorum;
     const auto* const work = survey.profile().has_clients ? "commit writes" : "start resources";
-    const auto harm = fmt::format("the cluster cannot {}", still_serves ? "fail over" : work);
+    const auto harm = survey.leadership(label(sample, "scope")).voters
+                          ? fmt::format("the cluster cannot {}", still_serves ? "fail over" : work)
+                          : "requests that need that quorum fail";
     const auto text = survey.round().facts->unanswered.empty()
                           ? fmt::format(", so {}.", harm)
                           : fmt::format(". Unless the others are running and have a majority, {}.{}", harm,
@@ -479,8 +481,10 @@ Problem& add_quorum_problem(Survey& survey, ProblemCode code, const Sample* samp
   const double spare = sample->value;
   const auto* const shortfall = row.needed ? ", fewer than the quorum" : ", fewer than a majority";
   const double available = row.needed.value_or(std::floor(voters / 2) + 1) + spare;
-  const auto clause = fmt::format("{:.0f} of {:.0f} voters {} available{}", available, voters,
-                                  words::agree(available, "is", "are"), spare < 0 ? shortfall : "");
+  const auto clause = row.voters
+                          ? fmt::format("{:.0f} of {:.0f} voters {} available{}", available, voters,
+                                        words::agree(available, "is", "are"), spare < 0 ? shortfall : "")
+                          : "some data has fewer available replicas than its quorum";
   auto& problem = survey.add(code, sample, fmt::format("{}{}", clause, rest));
   problem.entry.statement = spare < 0 ? clause : clause + "; one more failure loses quorum";
   problem.entry.kind = journal::Kind::quorum;

@@ -44,9 +44,12 @@ std::optional<ViewQuorum> find_ring_quorum(std::span<const ClusterView> views, s
   const auto [alive, nodes] = largest;
   const int spare = static_cast<int>(alive) - static_cast<int>(majority(nodes));
   // While every node is up, a refused write shows a misconfigured test keyspace and no outage.
-  if (some_lost && std::ranges::all_of(views, &ClusterView::lacks_replicas))
+  if (some_lost && std::ranges::all_of(views, &ClusterView::lacks_replicas)) {
+    // Most nodes are up, so their number says nothing about the quorum that was lost.
+    if (spare >= 0 && nodes > kFullyReplicatedNodes) return ViewQuorum{0, -1};
     return ViewQuorum{std::max(nodes, static_cast<unsigned>(views.size() + unreachable)),
                       std::min(spare, -1)};
+  }
   if (!all_known || (spare >= 0 && nodes > kFullyReplicatedNodes)) return std::nullopt;
   return ViewQuorum{nodes, spare};
 }
@@ -95,7 +98,7 @@ ScopeSamples ClusterViews::report(SteadyTime now) {
   ScopeSamples out;
   const auto ring = find_ring_quorum(views_, missed, unreachable_.size());
   if (const auto quorum = ring ? ring : find_view_quorum(views_)) {
-    out.add(leadership_family(metric::kQuorumMembers), quorum->voters);
+    if (quorum->voters > 0) out.add(leadership_family(metric::kQuorumMembers), quorum->voters);
     out.add(leadership_family(metric::kQuorumFailuresTolerated), quorum->failures_tolerated);
   }
   const auto split = split_.evaluate(views_, cut_off_, without_view_, now);
