@@ -25,7 +25,7 @@ Task<Result<bool>> BackgroundJob::join() {
 }
 
 Task<void> BackgroundJob::wait(SteadyTime until) {
-  if (!has_ended()) co_await async::with_deadline(join(), until);
+  if (!has_ended()) static_cast<void>(co_await async::with_deadline(join(), until));
 }
 
 bool BackgroundJob::has_ended() const {
