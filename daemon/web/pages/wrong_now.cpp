@@ -81,7 +81,8 @@ std::string what_else(const View& view) {
   if (view.alerts.all_unsent > 0)
     out += fmt::format(" {} waiting or folded.", count(view.alerts.all_unsent, "alert"));
   const auto unverified = std::ranges::count_if(rounds, [](const auto& round) {
-    return round->success && !why_unverified(*round->facts, Operation::write).empty();
+    return round->success && !round->facts->traits.observes_writes &&
+           !why_unverified(*round->facts, Operation::write).empty();
   });
   if (unverified > 0)
     out +=
