@@ -67,7 +67,8 @@ Task<Result<int>> throws() {
 }
 
 TEST(WithDeadline, PassesABugOn) {
-  EXPECT_THROW(run(with_deadline(throws(), steady_clock::now() + milliseconds(500))), std::runtime_error);
+  EXPECT_THROW(static_cast<void>(run(with_deadline(throws(), steady_clock::now() + milliseconds(500)))),
+               std::runtime_error);
 }
 
 Task<Result<int>> throws_when_cancelled() {
@@ -76,8 +77,9 @@ Task<Result<int>> throws_when_cancelled() {
 }
 
 TEST(WithDeadline, PassesOnABugThatComesAfterTheDeadline) {
-  EXPECT_THROW(run(with_deadline(throws_when_cancelled(), steady_clock::now() + milliseconds(10))),
-               std::runtime_error);
+  EXPECT_THROW(
+      static_cast<void>(run(with_deadline(throws_when_cancelled(), steady_clock::now() + milliseconds(10)))),
+      std::runtime_error);
 }
 
 Task<Result<int>> awaits_twice() {
@@ -97,7 +99,8 @@ Task<Result<int>> a_cancelled_task_and_a_bug() {
 TEST(All, ACancelledTaskDoesNotHideTheBugOfAnother) {
   const auto soon = [] { return steady_clock::now() + milliseconds(10); };
   EXPECT_EQ(run(with_deadline(awaits_twice(), soon())).error().kind(), ErrorKind::timeout);
-  EXPECT_THROW(run(with_deadline(a_cancelled_task_and_a_bug(), soon())), std::runtime_error);
+  EXPECT_THROW(static_cast<void>(run(with_deadline(a_cancelled_task_and_a_bug(), soon()))),
+               std::runtime_error);
 }
 
 TEST(All, RunsAtTheSameTimeAndKeepsTheOrder) {

@@ -622,7 +622,7 @@ TEST(Rabbitmq, ARunbookGetsTheVirtualHostOfAQueueWithASlash) {
   RunbookVariables variables("$RABBITMQ_VHOST $RABBITMQ_QUEUE", subject);
   kRabbitmq.runbook_variables(variables);
   EXPECT_THAT(variables.take().connection,
-              testing::AllOf(HasSubstr("RABBITMQ_VHOST='/'"), HasSubstr("RABBITMQ_QUEUE='orders/new'")));
+              ::testing::AllOf(HasSubstr("RABBITMQ_VHOST='/'"), HasSubstr("RABBITMQ_QUEUE='orders/new'")));
 }
 
 }  // namespace
