@@ -17,7 +17,7 @@ endfunction()
 
 # Only `tests/run deep` needs this data. The tokens' own tests compare the signer with AWS's libraries.
 schedule("^unit\\.probes\\.Sigv4\\.MatchesTheAwsTestSuite$" LABELS vectors)
-# Unoptimised, each of these takes over 15 s, and minutes under the sanitizers. The full tier runs them optimised,
+# Unoptimised, each of these takes over 15 s, and minutes under the sanitizers. The extended tests run them optimised,
 # if tests/run lists their directory.
 schedule("^unit\\..*\\.(PassesTheShippedFiles|TargetsAreSpreadEvenly|TenMillionStreams|WhereverTheFileWasCut)" LABELS slow TIMEOUT 900 COST 100)
 # Fewer cases would change what these assert, so they also run only optimised.
@@ -34,7 +34,7 @@ schedule("^bench\\." LABELS timed RUN_SERIAL ON)
 # These would double the time that CI spends on real servers. The full tier keeps a test of each system, of both demos, of the
 # runbooks and of the package. `tests/run deep extended` and `tests/run full NAME` run them.
 schedule("^e2e\\.(dashboards|demo|incident|maintenance|replaced_pods|runbooks_hardened|runbooks_secured|usual_mistakes)$" LABELS extended)
-schedule("^packaging\\.(apiserver|booted|nodes|tarball)$|^integration\\..*\\.(events|managed)$" LABELS extended)
+schedule("^packaging\\.(apiserver|booted|dependencies|nodes|tarball)$|^integration\\..*\\.(events|managed)$" LABELS extended)
 
 # PROCESSORS is a test's share of the three slots per core; COST starts the long tests first.
 schedule("^integration\\.[a-z_.]+$|^packaging\\.|^e2e\\.|^replay\\.|^smoke$" COST 50)

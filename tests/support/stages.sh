@@ -6,6 +6,10 @@ failures=() timings=()
 jobs=$(nproc)
 # Tests with real servers mostly wait.
 labs=$((jobs * 3))
+# The tests start Python thousands of times, and a version manager's wrapper takes longer than Python itself.
+if python=$(python3.15 -c 'import os, sys; print(os.path.realpath(sys.executable))' 2>/dev/null); then
+  mkdir -p build/python && ln -sfn "$python" build/python/python3.15 && PATH=$PWD/build/python:$PATH
+fi
 export ASAN_OPTIONS=${ASAN_OPTIONS:-detect_leaks=1:strict_string_checks=1:detect_stack_use_after_return=1}
 export UBSAN_OPTIONS=${UBSAN_OPTIONS:-print_stacktrace=1}
 export TSAN_OPTIONS=${TSAN_OPTIONS:-halt_on_error=1:second_deadlock_stack=1}

@@ -97,7 +97,8 @@ class Walk {
         // A runbook may refer to a vendor's procedure, but no page loads anything from elsewhere.
         const bool is_reference = link.starts_with("/runbooks/") && to.starts_with("https://") &&
                                   reply.body.contains("<a href=\"" + to);
-        if (!is_reference) waiting_.emplace_back(base, to);
+        const bool is_silence = to.contains("/#/silences/new?");
+        if (!is_reference && !is_silence) waiting_.emplace_back(base, to);
       }
     }
   }

@@ -107,9 +107,9 @@ TEST(TuningContract, AShippedRuleReadsEachThresholdAndFallsBackToItsDefault) {
 
 TEST(TuningContract, EveryLabelOfAMetricIsReserved) {
   // Earlier releases accept these as a target's labels, so the metric's own value wins instead.
-  constexpr std::string_view kAccepted[] = {"code",     "first_step", "impact",     "operation", "precision",
-                                            "resource", "severity",   "text",       "selector",  "worsened",
-                                            "zone",     "client_id",  "client_host"};
+  constexpr std::string_view kAccepted[] = {"code",     "first_step", "impact",      "operation", "precision",
+                                            "resource", "severity",   "text",        "selector",  "worsened",
+                                            "zone",     "client_id",  "client_host", "vhost"};
   for (const auto& family : all_families()) {
     for (const auto label : split(family.labels, ' ')) {
       EXPECT_TRUE(label.empty() || std::ranges::count(kAccepted, label) > 0 ||

@@ -85,7 +85,8 @@ TEST_F(KafkaRound, ThousandsOfGroupsAreListedLessOftenThanThePartitions) {
   topic("small", {1});
   for (int i = 0; i < 2000; ++i) group(broker(1), "group-" + std::to_string(i), "small", 40);
   async::WorkerPool pool(1);
-  test::AheadClock clock;
+  static test::AheadClock clock;  // A canceled background job ends in TearDown().
+  clock.ahead = {};
   const config::Kind table{.system = kKafka.system, .summary = "", .read = [](config::Fields& fields) {
                              return std::any(kKafka.read(fields));
                            }};
@@ -185,6 +186,7 @@ TEST_F(KafkaRound, ABrokerThatFallsSilentAmidTheRoundKeepsWhatItSaid) {
 }
 
 TEST_F(KafkaRound, NeverTakesALateAnswerForTheNextRounds) {
+  broker(1).versions[Api::describe_quorum] = {0, -1};  // The quorum check has a connection of its own.
   auto& orders = topic("orders", {1});
   auto& shop = group(broker(1), "shop", "orders", 40);
   watch();
