@@ -15,6 +15,7 @@
 #include "daemon/core/model/warnings.hpp"
 #include "daemon/core/net/resolver.hpp"
 #include "probes/probe.hpp"
+#include "tests/unit/ahead_clock.hpp"
 #include "tests/unit/systems/kafka/scripted_kafka.hpp"
 
 namespace qw::probes {
@@ -107,7 +108,7 @@ class KafkaFixture : public ::testing::Test {
   }
 
   asio::io_context io_{1};
-  SystemClock clock_;
+  qw::test::AheadClock clock_;
   net::Resolver resolver_{io_.get_executor(), {}};
   net::Net net_{io_.get_executor(), resolver_};
   qw::testing::ScriptedCluster cluster_;

@@ -18,11 +18,12 @@ class KafkaQuorumThroughBrokers : public KafkaFixture {
     watch();
   }
 
-  /// In virtual time.
   bool refuses_writes_after(int rounds) {
     Facts facts;
     for (int round = 0; round < rounds; ++round) {
-      run(async::sleep_until(clock_.steady() + std::chrono::seconds(5)));
+      // The request runs between the rounds.
+      run(async::sleep_until(std::chrono::steady_clock::now() + std::chrono::milliseconds(20)));
+      clock_.ahead += std::chrono::seconds(5);
       facts = ask();
     }
     return find_in(facts.service, &ServiceResult::outcome, ServiceOutcome::refused) != nullptr;
@@ -39,6 +40,7 @@ TEST_F(KafkaQuorumThroughBrokers, IsLostOnlyIfNoBrokerReachesAController) {
   watch();
   EXPECT_TRUE(refuses_writes_after(6)) << "a new probe knows that the brokers forward the request";
   broker(2).silent.clear();
+  broker(2).hang_up();
   EXPECT_FALSE(refuses_writes_after(20));
 }
 

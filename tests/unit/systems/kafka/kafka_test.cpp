@@ -85,8 +85,7 @@ TEST_F(KafkaRound, ThousandsOfGroupsAreListedLessOftenThanThePartitions) {
   topic("small", {1});
   for (int i = 0; i < 2000; ++i) group(broker(1), "group-" + std::to_string(i), "small", 40);
   async::WorkerPool pool(1);
-  static test::AheadClock clock;  // A canceled background job ends in TearDown().
-  clock.ahead = {};
+  auto& clock = clock_;
   const config::Kind table{.system = kKafka.system, .summary = "", .read = [](config::Fields& fields) {
                              return std::any(kKafka.read(fields));
                            }};
