@@ -118,6 +118,7 @@ std::string card_sentence(const IncidentCard& card, const View& view) {
       const auto& evidence = card.faults.front()->cause->evidence;
       return evidence.empty() ? "" : sentence(evidence.front());
     }
+    if (card.incident == nullptr) return "";
     const auto& ongoing = card.incident->ongoing;
     if (ongoing.empty()) return card.incident->summary();
     return with_host_names(find_tuning(view, ongoing.front().target),
