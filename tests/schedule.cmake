@@ -35,6 +35,7 @@ schedule("^bench\\." LABELS timed RUN_SERIAL ON)
 # runbooks and of the package. `tests/run deep extended` and `tests/run full NAME` run them.
 schedule("^e2e\\.(dashboards|demo|incident|maintenance|replaced_pods|runbooks_hardened|runbooks_secured|usual_mistakes)$" LABELS extended)
 schedule("^packaging\\.(apiserver|booted|dependencies|nodes|tarball)$|^integration\\..*\\.(events|managed)$" LABELS extended)
+schedule("^simulator\\.(second|week)$|^integration\\.(mysql\\.drills|service\\.firewall|application\\.lag_recipes|haproxy\\.failover_path)$" LABELS extended)
 
 # PROCESSORS is a test's share of the three slots per core; COST starts the long tests first.
 schedule("^integration\\.[a-z_.]+$|^packaging\\.|^e2e\\.|^replay\\.|^smoke$" COST 50)
