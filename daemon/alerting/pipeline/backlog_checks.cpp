@@ -53,7 +53,12 @@ notify::BacklogChecks backlog_checks(const Pipeline& pipeline) {
   };
   checks.is_unprobed = [&pipeline](const Labels& alert) {
     const auto target = target_of(alert);
-    return !target.name.empty() && !pipeline.series().last_round(target);
+    // Only the verdict can confirm an alert, so those of rules do not wait.
+    const auto raises_it = [&alert](const health::Code& code) {
+      return code.alert == alert.get("alertname");
+    };
+    return !target.name.empty() && !pipeline.series().last_round(target) &&
+           std::ranges::any_of(health::codes(), raises_it);
   };
   checks.is_confirmed = [&pipeline](const Labels& alert) {
     const auto target = target_of(alert);

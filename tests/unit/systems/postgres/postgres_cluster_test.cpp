@@ -19,7 +19,7 @@ const std::vector<net::HostPort> kMembers{{"10.0.0.1", 5432}, {"10.0.0.2", 5432}
 constexpr std::uint64_t kSegment3 = 0x3000000;
 
 /// A cluster of three members that is polled once a second.
-class PostgresClusterTest : public testing::Test {
+class PostgresClusterTest : public ::testing::Test {
  protected:
   /// Each server has its own start time. `server` makes another server respond at this member's address.
   PostgresOutcome responding(std::size_t index, PostgresRows rows, std::optional<std::size_t> server = {}) {
@@ -647,13 +647,13 @@ TEST_F(PostgresClusterTest, ASynchronousStandbyMayStopOnlyIfANamedSpareHasCaught
     add_postgres_requirements(*outcomes[0].said, cluster_.streams_of(kFirst), outcomes, manager, facts);
     return answer_for_stop(facts, {member});
   };
-  EXPECT_THAT(stop(kFirst, "potential"), testing::StartsWith("no: writes would fail"));
-  EXPECT_THAT(stop(kSecond, "async"), testing::StartsWith("no: commits would hang"));
-  EXPECT_THAT(stop(kThird, "async"), testing::StartsWith("yes"));
-  EXPECT_THAT(stop(kSecond, "potential"), testing::MatchesRegex("yes: .*pause for up to 1m.*"));
-  EXPECT_THAT(stop(kSecond, "potential", "0/3000000"), testing::StartsWith("no"));
-  EXPECT_THAT(stop(kThird, "async", "0/3000100", PostgresManager::patroni), testing::StartsWith("unknown"));
-  EXPECT_THAT(stop(kThird, "async", "0/3000100", PostgresManager::spilo), testing::StartsWith("yes"));
+  EXPECT_THAT(stop(kFirst, "potential"), ::testing::StartsWith("no: writes would fail"));
+  EXPECT_THAT(stop(kSecond, "async"), ::testing::StartsWith("no: commits would hang"));
+  EXPECT_THAT(stop(kThird, "async"), ::testing::StartsWith("yes"));
+  EXPECT_THAT(stop(kSecond, "potential"), ::testing::MatchesRegex("yes: .*pause for up to 1m.*"));
+  EXPECT_THAT(stop(kSecond, "potential", "0/3000000"), ::testing::StartsWith("no"));
+  EXPECT_THAT(stop(kThird, "async", "0/3000100", PostgresManager::patroni), ::testing::StartsWith("unknown"));
+  EXPECT_THAT(stop(kThird, "async", "0/3000100", PostgresManager::spilo), ::testing::StartsWith("yes"));
 }
 
 std::string detail_in(const Facts& facts, const MetricFamily& family) {
@@ -693,7 +693,7 @@ TEST_F(PostgresClusterTest, AStandbysSlotIsACopyWhileItFollowsTheSlotOfThePrimar
   const auto facts = poll({responding(1, standby), responding(0, primary)});
   EXPECT_FALSE(reading_of(facts, "quorumwatch_postgres_slot_lost", kSecond, "cdc"));
   EXPECT_THAT(warnings_of(facts, kSecond),
-              testing::Contains(testing::HasSubstr("copy of slot cdc is invalid")));
+              ::testing::Contains(::testing::HasSubstr("copy of slot cdc is invalid")));
 }
 
 TEST_F(PostgresClusterTest, AStandbysInvalidCopyOfASlotIsOnlyAHint) {
@@ -702,7 +702,7 @@ TEST_F(PostgresClusterTest, AStandbysInvalidCopyOfASlotIsOnlyAHint) {
   const auto facts = poll({responding(1, standby)});
   EXPECT_EQ(detail_in(facts, kPostgresSlotLost), "absent");
   EXPECT_THAT(warnings_of(facts, kSecond),
-              testing::Contains(testing::HasSubstr("copy of slot cdc is invalid")));
+              ::testing::Contains(::testing::HasSubstr("copy of slot cdc is invalid")));
 }
 
 TEST_F(PostgresClusterTest, AFailoverSlotNamesTheStandbyThatItWaitsFor) {
@@ -718,8 +718,8 @@ TEST_F(PostgresClusterTest, AFailoverSlotNamesTheStandbyThatItWaitsFor) {
   EXPECT_EQ(reason("0", {}), "") << "the sender was not seen waiting";
   EXPECT_EQ(reason("1", m3("1", "0/3000080")), "") << "every change waits for a moment";
   EXPECT_EQ(reason("1", m3("1", "0/3000090")), "");
-  EXPECT_THAT(reason("1", m3("1", "0/3000090")), testing::EndsWith("and is not advancing"));
-  EXPECT_THAT(reason("0", m3("0", "0/3000090")), testing::EndsWith("and is inactive"));
+  EXPECT_THAT(reason("1", m3("1", "0/3000090")), ::testing::EndsWith("and is not advancing"));
+  EXPECT_THAT(reason("0", m3("0", "0/3000090")), ::testing::EndsWith("and is inactive"));
   EXPECT_EQ(reason("1", {}),
             "its sender waits for slot m3, which is in synchronized_standby_slots and does not exist");
   EXPECT_EQ(reason("0", m3("1", "0/3000100")), "");
@@ -741,11 +741,11 @@ TEST_F(PostgresClusterTest, AStandbyThatAFailoverSlotNeedsMayNotStop) {
     return answer_for_stop(facts, {member});
   };
   EXPECT_THAT(stop(kThird, "m2,m3"),
-              testing::MatchesRegex("no: .*from slot reports would stop.*remove m3 .*"));
-  EXPECT_THAT(stop(kThird, "m3", PostgresManager::other), testing::StartsWith("unknown"));
+              ::testing::MatchesRegex("no: .*from slot reports would stop.*remove m3 .*"));
+  EXPECT_THAT(stop(kThird, "m3", PostgresManager::other), ::testing::StartsWith("unknown"));
   EXPECT_EQ(stop(kThird, "m2"), "yes: no known obstacle");
   EXPECT_EQ(stop(kThird, ""), "yes: no known obstacle");
-  EXPECT_THAT(stop(kThird, "elsewhere"), testing::MatchesRegex("yes: .*needs slot elsewhere.*"));
+  EXPECT_THAT(stop(kThird, "elsewhere"), ::testing::MatchesRegex("yes: .*needs slot elsewhere.*"));
 }
 
 class PostgresSubscriptionTest : public PostgresClusterTest {
@@ -773,22 +773,22 @@ TEST_F(PostgresSubscriptionTest, ACopyThatKeepsFailingIsReportedUntilItsErrorsEn
 
 TEST_F(PostgresSubscriptionTest, ALongCopyThatFailsAtItsEndIsReportedBetweenItsErrors) {
   for (const int errors : {1, 2}) EXPECT_EQ(after(600, "1 0 1", 0, errors), "works");
-  EXPECT_THAT(after(600, "1 0 1", 0, 3), testing::HasSubstr("keeps failing to copy"));
+  EXPECT_THAT(after(600, "1 0 1", 0, 3), ::testing::HasSubstr("keeps failing to copy"));
   EXPECT_EQ(after(185, "1 0 0", 0, 3), "works");
 }
 
 TEST_F(PostgresSubscriptionTest, OnlyRepeatedErrorsOfARunningWorkerAreAFailure) {
   for (const int errors : {1, 2, 3, 4}) EXPECT_EQ(after(200, "1 0 0", errors, 0), "works");
   for (const int errors : {5, 6}) EXPECT_EQ(after(60, "1 0 0", errors, 0), "works");
-  EXPECT_THAT(after(60, "1 0 0", 7, 0), testing::HasSubstr("keeps failing to apply changes"));
+  EXPECT_THAT(after(60, "1 0 0", 7, 0), ::testing::HasSubstr("keeps failing to apply changes"));
 }
 
 TEST_F(PostgresSubscriptionTest, OnlyASubscriptionThatAnErrorHasDisabledIsReported) {
-  EXPECT_THAT(after(1, "0 1 0", 1, 0), testing::HasSubstr("is disabled after an error"));
+  EXPECT_THAT(after(1, "0 1 0", 1, 0), ::testing::HasSubstr("is disabled after an error"));
   EXPECT_EQ(after(5, "1 1 0", 1, 0), "works");
   EXPECT_EQ(after(5, "0 1 0", 1, 0), "works") << "it was disabled on purpose";
   EXPECT_EQ(after(1, "1 1 0", 2, 0), "works");
-  EXPECT_THAT(after(900, "0 1 0", 2, 0), testing::HasSubstr("is disabled after an error"));
+  EXPECT_THAT(after(900, "0 1 0", 2, 0), ::testing::HasSubstr("is disabled after an error"));
   EXPECT_EQ(after(1, "0 0 0", 2, 0), "works");
 }
 
