@@ -37,6 +37,7 @@
 #include "daemon/targets/discovery/slice_feed.hpp"
 #include "daemon/web/metrics/daemon_snapshot.hpp"
 #include "daemon/web/metrics/own_samples.hpp"
+#include "daemon/web/pages/problems.hpp"
 #include "daemon/web/replay/replays.hpp"
 #include "probes/common/bookmarks.hpp"
 
@@ -510,7 +511,8 @@ status::View App::Impl::view() const {
   if (const auto deliveries = notifier.stats(); !deliveries.empty())
     out.alertmanager_url = std::ranges::max_element(deliveries, {}, &Delivery::last_success)->alertmanager;
   node_alerts.add_to(out.alerts);
-  out.conditions = chronicle.watch().conditions();
+  out.problems = chronicle.watch().problems();
+  status::list_alerts(out);
   out.events = chronicle.journal().recent();
   out.incidents = chronicle.journal().open_incidents();
   out.placement = targets.placement();

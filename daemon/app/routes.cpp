@@ -30,7 +30,6 @@ using Reply = Task<ServerReply>;
 
 constexpr std::string_view kGet = "GET, HEAD";
 constexpr std::string_view kGetOrPost = "GET, HEAD, POST";
-constexpr std::string_view kOnlyLocal = "local=1";
 
 Reply at_once(ServerReply reply) {
   co_return reply;
@@ -89,16 +88,19 @@ std::string_view name_in(const ServerRequest& request, std::string_view prefix) 
 }
 
 Reply incident(Responders& by, ServerRequest request) {
-  auto view = by.site.view();
   const std::string id(name_in(request, rules::kIncidentPages));
-  auto reply = co_await exporting::incident_reply(by.chronicle.journal(), by.pool, id, std::move(view));
-
+  const exporting::Form form(request.query, "");
+  const bool is_report = form.get("report") == "1";
+  const auto& journal = by.chronicle.journal();
+  auto replying = is_report ? exporting::report_reply(journal, by.pool, id, by.clock.wall())
+                            : exporting::incident_reply(journal, by.pool, id, by.site.view());
+  auto reply = co_await std::move(replying);
   // Behind a Service, the link in an alert leads to any of the daemons.
-  if (reply.status != 404 || request.query == kOnlyLocal || !by.peers.is_configured()) co_return reply;
+  if (reply.status != 404 || form.get("local") == "1" || !by.peers.is_configured()) co_return reply;
   const auto turn = co_await by.peer_searches->acquire();
   if (!turn) co_return reply;
-  auto page =
-      co_await by.peers.search(fmt::format("{}{}?{}", rules::kIncidentPages, percent_encode(id), kOnlyLocal));
+  auto page = co_await by.peers.search(
+      fmt::format("{}{}?local=1{}", rules::kIncidentPages, percent_encode(id), is_report ? "&report=1" : ""));
   if (!page) co_return reply;
   reply.status = 200;
   reply.body = std::make_shared<const std::string>(std::move(page->body));
@@ -168,16 +170,19 @@ constexpr Route kRoutes[] = {
      "One incident from the journal: diagnosis, evidence, steps to take, problems, episodes and timeline. "
      "The "
      "annotation `incident_url` links here. An incident that this daemon does not know is fetched from "
-     "`placement.peers`, unless `local=1` is set. Without an ID, lists the latest incidents.",
+     "`placement.peers`, unless `local=1` is set. `report=1` returns its report as Markdown. Without an ID, "
+     "lists the latest incidents.",
      incident},
     {"/alert/NAME", kGet,
      "Explains why an alert is or is not firing. This is the alert's source link in Alertmanager.",
      [](Responders& by, ServerRequest request) {
-       return by.alerts.alert_page(std::string(name_in(request, rules::kAlertPages)));
+       return by.alerts.alert_page(std::string(name_in(request, rules::kAlertPages)),
+                                   by.chronicle.watch().problems());
      }},
     {"/replay/NAME", kGet,
      "Compares how often the alert would have fired this week under the current rules with how often it did. "
-     "Replays the recording, which takes a few seconds and at most 32 MiB. `threshold` tries another value "
+     "Replays the recording with at most 32 MiB. After 3 seconds, it returns 202 with a page that shows the "
+     "progress and reloads itself. `threshold` tries another value "
      "of the alert's threshold for all targets.",
      [](Responders& by, ServerRequest request) {
        const auto& configuration = by.configuration;

@@ -30,11 +30,6 @@ void log_alert_event(const journal::Event& event) {
               {"detail", description.empty() ? entry.text : std::string(description)}});
 }
 
-bool is_leader_change(const journal::Event& event) {
-  return event.kind == journal::Kind::election && event.change == journal::Change::happened &&
-         (event.what == "planned" || event.what == "unplanned" || event.what == "unknown");
-}
-
 void log_leader_change(const journal::Event& event) {
   log::write(event.severity == journal::Severity::info ? log::Level::info : log::Level::warning,
              "leader election",

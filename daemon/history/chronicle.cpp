@@ -89,6 +89,7 @@ Task<void> Chronicle::stop(std::string_view why) {
 void Chronicle::on_round(const Round& round, const health::Problems& problems) {
   const auto before = watch_.changes();
   record(watch_.on_round(round, problems));
+  record(causes_.settle(round.at, std::bind_front(&journal::Watch::is_healthy, &watch_)));
   if (watch_.changes() != before) tell_news_();
 }
 
@@ -149,20 +150,13 @@ void Chronicle::on_past(const journal::Journal::Past& past) {
       restore_episode_(episode);
   }
   journal_.add(std::move(gone));
-  watch_.restore(conditions, past.last_alive.value_or(now));
+  watch_.restore(conditions);
   delivery_.restore(deliveries);
   settle_at_ = clock_.steady() + journal::kRestoredSettle;
 }
 
 void Chronicle::on_removed(const TargetId& target, std::string_view why) {
-  const auto now = clock_.wall();
-  std::vector<Event> ends;
-  for (const auto& condition : watch_.conditions()) {
-    if (condition.target != target || !condition.told) continue;
-    ends.push_back(journal::end_of(journal::beginning_of(condition), now, std::string(why)));
-  }
-  record(std::move(ends));
-  watch_.forget(target);
+  record(watch_.forget(target, clock_.wall(), why));
 }
 
 void Chronicle::on_move(const placement::Move& move, const placement::Standing& standing) {
@@ -197,7 +191,6 @@ void Chronicle::on_alerts(const rules::RuleEngine& engine, bool restored) {
     return record(alerts_.repeat_firing(engine, clock_.wall()));
   }
   auto events = alerts_.on_cycle(engine, clock_.wall());
-  causes_.note_folding(events);
   const bool worth_delivery = std::ranges::any_of(
       events, [](const Event& event) { return event.what == "firing" && !journal::is_update(event); });
   record(std::move(events));

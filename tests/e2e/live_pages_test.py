@@ -14,7 +14,7 @@ from support.daemon import LocalDaemon
 from support.measured import Program
 from support.ports import free_port
 from support.silences import create_silence
-from support.waiting import PATIENCE, until
+from support.waiting import PATIENCE, eventually, until
 
 PHONE = {"width": 390, "height": 844}
 DOWN = "QuorumwatchTargetDown"
@@ -81,7 +81,7 @@ class LivePages(unittest.TestCase):
         incident = self.open(path, **PHONE)
         self.expect(incident, "Silence this alert")
         self.assertIn("redis sessions", incident.run("document.title"))
-        for text in ("Open the runbook", "Silence this alert"):
+        for text in ("Open the runbook", "Silence this alert", "Open the report"):
             self.assertLess(self.link(incident, text)["bottom"], 2 * PHONE["height"], text)
         self.assertLessEqual(incident.run("document.documentElement.scrollWidth"), PHONE["width"])
 
@@ -94,7 +94,12 @@ class LivePages(unittest.TestCase):
         self.assertEqual(incident.run("getSelection().toString()"), selected)
         self.assertGreater(incident.run("scrollY"), 0)
 
+        report = self.daemon.get(self.link(incident, "Open the report")["url"].removeprefix(self.daemon.url))
+        self.assertRegex(report, r"Incident:\*\* redis sessions: .*critical")
+        self.assertRegex(report, rf"{DOWN}.*still firing \| after ")
+
         self.start_redis()
+        self.expect(incident, "(no longer observed)", "#wrong")
         self.expect(incident, "ended after", "#wrong")
         self.expect(alert, "No alerts are pending or firing")
         for page in (alert, search, runbook, incident):
@@ -114,8 +119,10 @@ class LivePages(unittest.TestCase):
             self.assertEqual(names(query), [], query)
 
         replay = "/replay/QuorumwatchReplicationLag?threshold="
-        self.assertIn("With replication_lag: 1m30s, this alert would not have fired", self.daemon.page(replay + "90s"))
-        self.assertIn("With the current rules,", self.daemon.page(replay))
+        # A replay that takes long shows its progress first.
+        tried = "With replication_lag: 1m30s, this alert would not have fired"
+        eventually(lambda: self.assertIn(tried, self.daemon.page(replay + "90s")))
+        eventually(lambda: self.assertIn("With the current rules,", self.daemon.page(replay)))
         for path, code, text in (
             (replay + "90", 400, "must be a duration"),
             ("/target/redis/orders", 404, "<nav"),

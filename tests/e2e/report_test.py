@@ -126,12 +126,15 @@ class Report(unittest.TestCase):
             json.dump({"groups": [{"name": "g", "rules": [{"alert": "Other", "expr": "quorumwatch_leaders > 5"}]}]}, out)
         self.assertEqual(self.replay(f"--storage.path={self.state}", f"--compare={halved}").count("only without --compare"), len(rows))
 
+    def finished_replay(self):
+        with urllib.request.urlopen(f"{self.url}/replay/LinkDown", timeout=30) as reply:
+            return reply.read().decode() if reply.status == 200 else None
+
     def check_week(self):
         """The page of an alert says how often it would have fired."""
         with urllib.request.urlopen(f"{self.url}/alert/LinkDown", timeout=5) as reply:
             self.assertIn('href="replay/LinkDown"', reply.read().decode())
-        with urllib.request.urlopen(f"{self.url}/replay/LinkDown", timeout=30) as reply:
-            page = reply.read().decode()
+        page = until(self.finished_replay, 60, "the result of the replay")
         self.assertRegex(page, "would have fired (once|[0-9]+ times), for ")
         self.assertNotIn('"actually fired">no<', page)
 
@@ -191,9 +194,6 @@ class Report(unittest.TestCase):
         self.assertNotIn(-1, places, text)
         self.assertEqual(places, sorted(places), text)
         self.assertIn("**" + fires["at"][11:23], timeline)
-        before = text.split("## Events before each loss of leader or quorum")[1].split("## Timeline")[0]
-        self.assertIn("not necessarily the cause", before)
-        self.assertRegex(before, r"earlier(, ongoing at the time)?: \*\*redis sessions\*\* " + re.escape(self.address["redis-1"]))
         gaps = text.split("## quorumwatch downtime")[1]
         gap = re.search(r"\* (\S+ \S+) to (\S+ \S+) UTC .*: unclean shutdown", gaps)
         self.assertTrue(gap, gaps)

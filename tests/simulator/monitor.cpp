@@ -137,7 +137,7 @@ void Monitor::follow_configuration() {
   for (const auto& id : process_->targets) {
     if (std::ranges::count(targets, id) > 0) continue;
     process_->probers.erase(id);
-    player_.watch().forget(id);
+    player_.watch().forget(id, {}, "");
     player_.pipeline().forget_causes(id, now());
     player_.pipeline().remove_target(id, now());
   }
@@ -258,7 +258,7 @@ void Monitor::carry_out(const placement::Move& move) {
   process_->claims.on_move(move, now());
   if (!move.taken) {
     process_->probers.erase(move.target);
-    player_.watch().forget(move.target);
+    player_.watch().forget(move.target, {}, "");
     pipeline.forget_causes(move.target, now());
     return pipeline.let_go(move.target, now());
   }

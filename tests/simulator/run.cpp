@@ -9,6 +9,7 @@
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/web/api/api_health.hpp"
+#include "daemon/web/pages/problems.hpp"
 #include "tests/simulator/monitor.hpp"
 
 namespace qw::sim {
@@ -27,7 +28,8 @@ void sample_views(const replay::RulePlayer& player, Index daemon, int now, Run& 
   status::View view;
   view.snapshot = player.series().snapshot();
   view.alerts = status::alerts_of(player.engine(), {});
-  view.conditions = player.watch().conditions();
+  view.problems = player.watch().problems();
+  status::list_alerts(view);
   view.causes = player.causes();
   view.wall = wall_at(now);
   const auto api = boost::json::parse(*exporting::health_reply(view, {}, "").body);

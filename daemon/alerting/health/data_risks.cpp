@@ -62,15 +62,23 @@ std::string describe_order(const Survey& survey, Survey::Selection order) {
                      survey.with_host(label(order[1], "member")));
 }
 
+/// A side that is held for the repair refuses writes.
+bool accept_writes(Survey& survey, const std::vector<std::string>& leaders) {
+  return std::ranges::none_of(leaders, [&survey](const std::string& leader) {
+    return std::ranges::any_of(survey.select(metric::kServiceUp, "member", leader, is_zero),
+                               [](const Sample* up) { return label(up, "operation") == "write"; });
+  });
+}
+
 /// `former` has both sides of the overlap, of which fewer than two may be among the current `leaders`.
 std::string describe_split(const LeadershipRow& row, const std::vector<std::string>& leaders,
-                           const std::vector<std::string>& former) {
+                           const std::vector<std::string>& former, bool are_writable) {
   if (leaders.size() > 1)
-    return fmt::format("split brain: {} are leaders at the same time and accept writes",
-                       words::list(leaders, 4));
+    return fmt::format("split brain: {} are leaders at the same time{}", words::list(leaders, 4),
+                       are_writable ? " and accept writes" : ", but not all of them accept writes");
   if (!row.overlap_lower_seconds)
     return "split brain: the cluster is partitioned, and each partition can accept writes";
-  return fmt::format("split brain: {} were leaders at the same time, and the end of that is not confirmed",
+  return fmt::format("split brain: {} were leaders at the same time",
                      former.size() > 1 ? words::list(former) : "two members");
 }
 
@@ -165,12 +173,13 @@ void add_split_brain(Survey& survey, const Sample* sample) {
   for (const auto& leader : leaders) named.push_back(survey.with_host(leader));
   for (const auto* leader : former) former_addresses.emplace_back(label(leader, "member"));
 
-  auto text = describe_split(row, named, survey.names(former)) + ".";
+  const bool are_writable = accept_writes(survey, leaders);
+  auto text = describe_split(row, named, survey.names(former), are_writable);
   const auto sides = comparison_in(survey, scope);
   if (leaders.size() > 1 || !row.overlap_lower_seconds) {
-    text += " If both sides take writes, the writes of one side will be lost.";
+    text += ". If both sides take writes, the writes of one side will be lost.";
   } else {
-    text += " Each side may have writes that the other lacks.";
+    text += ", and the end of that is not confirmed. Each side may have writes that the other lacks.";
   }
   text += describe_order(survey, order);
   text += sides ? std::string(describe_shared_risk(*sides)) : describe_each_side(survey, scope);
@@ -183,11 +192,11 @@ void add_split_brain(Survey& survey, const Sample* sample) {
   if (!scope.empty() || problem.first_step.empty()) problem.first_step = step_for_split(survey, scope);
   problem.text += mention_manual_failover(survey);
   if (leaders.size() > 1) problem.witnesses.insert(leaders.begin(), leaders.end());
-  problem.entry = {
-      .kind = journal::Kind::split_brain,
-      .statement = describe_split(row, leaders, former_addresses) + journal::describe_overlap(row),
-      .evidence = journal::evidence_of_split(row),
-      .size = row.overlap_lower_seconds};
+  problem.entry = {.kind = journal::Kind::split_brain,
+                   .statement = describe_split(row, leaders, former_addresses, are_writable) +
+                                journal::describe_overlap(row),
+                   .evidence = journal::evidence_of_split(row),
+                   .size = row.overlap_lower_seconds};
 }
 
 /// " One cluster has a and c. Another has b." Empty unless the members' own claims show the difference.
@@ -281,6 +290,12 @@ void find_lost_data(Survey& survey) {
             describe_diverged_writes(survey, scope), size));
     problem.figures = {size};
     problem.entry.statement = "some writes went only to one of two leaders";
+    for (const auto* side : sides_in(survey, scope, {"save", "rejoined"})) {
+      problem.entry.statement =
+          fmt::format("some writes went only to {}, {}", label(side, "member"),
+                      label(side, "state") == "save" ? "which is no longer a leader"
+                                                     : "which discarded them when it became a replica");
+    }
     problem.value = sample->value;
     problem.text += mention_manual_failover(survey);
     // The period begins when the split brain ends.

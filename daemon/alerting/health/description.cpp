@@ -76,7 +76,7 @@ std::string describe_problem(const Episode& episode, const Problem& problem,
     text += " The consumer's status has changed since, but its backlog has not shrunk.";
   } else if (problem.state == State::unknown && problem.doubt == Doubt::worse) {
     text += " The problem has since become worse.";
-  } else if (state == State::unknown) {
+  } else if (state == State::unknown && problem.code->period == 0) {
     text += describe_unconfirmed(
         std::ranges::max_element(episode.problems, {}, &Problem::last_observed)->last_observed);
   }

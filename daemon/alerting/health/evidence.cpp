@@ -55,19 +55,18 @@ Evidence evidence_of_split(const LeadershipRow& row) {
   return out;
 }
 
+std::string describe_length_of_overlap(const LeadershipRow& row) {
+  if (!row.overlap_lower_seconds || !row.overlap_upper_seconds) return "";
+  const double lower = *row.overlap_lower_seconds, upper = *row.overlap_upper_seconds;
+  // An overlap that a single probe confirmed has no length yet.
+  if (lower <= 0) return "for at most " + words::duration(upper);
+  return fmt::format("for {} {}", upper < 1.2 * lower ? "about" : "at least", words::duration(lower));
+}
+
 std::string describe_overlap(const LeadershipRow& row) {
   if (!row.overlap_lower_seconds) return "";
-  const double lower = *row.overlap_lower_seconds;
-  const auto upper = row.overlap_upper_seconds;
-  std::string length;
-  // An overlap that a single probe confirmed has no length yet.
-  if (lower <= 0) {
-    length = upper ? ", for at most " + words::duration(*upper) : ", start not observed";
-  } else if (!upper) {
-    length = fmt::format(", for at least {}, start not observed", words::duration(lower));
-  } else {
-    length = fmt::format(", for {} {}", *upper < 1.2 * lower ? "about" : "at least", words::duration(lower));
-  }
+  // Without its start, the signal knows only the time since the daemon started, and the problem may be older.
+  auto length = ", " + (row.overlap_upper_seconds ? describe_length_of_overlap(row) : "start not observed");
   if (row.diverged_bytes.value_or(0) <= 0) return length;
   return fmt::format("{}; {} of the replication stream went to only one of them", length,
                      words::bytes(row.diverged_bytes.value_or(0)));

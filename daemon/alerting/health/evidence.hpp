@@ -26,6 +26,8 @@ Evidence evidence_of_replica(const ReplicaRow& row);
 Evidence evidence_of_split(const LeadershipRow& row);
 /// ", for at least 2s and at most 3s; 4kB were written only to the old leader". Empty without an overlap.
 std::string describe_overlap(const LeadershipRow& row);
+/// "for about 12 seconds". Empty unless the start of the overlap was observed.
+std::string describe_length_of_overlap(const LeadershipRow& row);
 /// "a, b and c"
 std::string join_names(std::vector<std::string> names);
 

@@ -229,6 +229,10 @@ Policy& Verdict::policy() {
   return impl_->policy;
 }
 
+const Policy& Verdict::policy() const {
+  return impl_->policy;
+}
+
 void Verdict::on_causes(causes::Causes causes) {
   impl_->causes = std::move(causes);
   impl_->causes_changed = true;

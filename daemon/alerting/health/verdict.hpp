@@ -21,6 +21,7 @@ class Verdict {
 
   /// Changes apply from the next round.
   Policy& policy();
+  const Policy& policy() const;
   /// Call it when the causes change, before on_round() of the round that changed them.
   void on_causes(causes::Causes causes);
   /// The series of the causes, which say what they explain. Call it before on_round(), too.

@@ -32,8 +32,6 @@
 namespace qw {
 namespace {
 
-using Conditions = std::vector<journal::Condition>;
-
 Task<void> measure_into(probes::Target& target, Nanoseconds timeout, Round& into) {
   into = co_await target.measure(std::chrono::steady_clock::now() + timeout);
 }
@@ -123,15 +121,17 @@ void print_causes(const causes::Causes& all, std::ostream& out) {
 }
 
 /// Prints the problems that reach the severity of --fail-on, and returns whether there are any.
-bool report_failures(const std::vector<Conditions>& conditions, std::string_view fail_on, std::ostream& err) {
+bool report_failures(const std::vector<journal::ProblemList>& problems, std::string_view fail_on,
+                     std::ostream& err) {
   const auto least = journal::severity(fail_on);
   if (!least) return false;
   bool any = false;
-  for (const auto& condition : conditions | std::views::join) {
-    if (condition.severity < *least) continue;
-    err << fmt::format("quorumwatch: {}: {} {}: {}{}{}\n", name(condition.severity), condition.target.system,
-                       condition.target.name, condition.subject, condition.subject.empty() ? "" : ": ",
-                       condition.text);
+  for (const auto& listed : problems | std::views::join) {
+    const auto& problem = *listed;
+    if (problem.severity < *least) continue;
+    err << fmt::format("quorumwatch: {}: {} {}: {}{}{}\n", name(problem.severity), problem.target.system,
+                       problem.target.name, problem.subject, problem.subject.empty() ? "" : ": ",
+                       problem.text);
     any = true;
   }
   return any;
@@ -139,7 +139,8 @@ bool report_failures(const std::vector<Conditions>& conditions, std::string_view
 
 }  // namespace
 
-std::vector<Conditions> conditions_in(const std::vector<Round>& rounds, const causes::Causes& causes) {
+std::vector<journal::ProblemList> problems_in(const std::vector<Round>& rounds,
+                                              const causes::Causes& causes) {
   health::Verdict verdict;
   for (const auto& round : rounds) {
     verdict.on_causes(causes);
@@ -151,12 +152,16 @@ std::vector<Conditions> conditions_in(const std::vector<Round>& rounds, const ca
     if (problem.code->id == ProblemCode::no_leader) problem.entry.may_be_routine = false;
     problems[problem.target].push_back(problem);
   }
-  std::vector<Conditions> out;
+  std::vector<journal::ProblemList> out;
   for (const auto& round : rounds) {
     journal::Watch watch;
     watch.follow(verdict);
     watch.on_round(round, problems[round.target]);
-    out.push_back(watch.conditions());
+    auto& listed = out.emplace_back(watch.problems());
+    std::erase_if(listed, [&round](const auto& problem) {
+      return problem->target != round.target ||
+             (problem->is_brief && problem->severity == journal::Severity::info);
+    });
   }
   return out;
 }
@@ -176,11 +181,10 @@ int run_once(const Flags& flags, const config::Config& config, std::ostream& out
   }
   const auto silent = silent_ones(*rounds);
   const auto causes = causes::find_in(*rounds);
-  const auto conditions = conditions_in(*rounds, causes);
+  const auto problems = problems_in(*rounds, causes);
   if (flags.json) {
     for (std::size_t i = 0; i < rounds->size(); ++i)
-      out << exporting::round_json((*rounds)[i], exporting::verdict_json((*rounds)[i], conditions[i]))
-          << '\n';
+      out << exporting::round_json((*rounds)[i], exporting::verdict_json((*rounds)[i], problems[i])) << '\n';
   } else {
     std::vector<std::string> notes;
     std::vector<RoundPtr> all;
@@ -188,7 +192,7 @@ int run_once(const Flags& flags, const config::Config& config, std::ostream& out
     const auto machines = find_machines(all, config, found.targets);
     const auto with_clocks = hosts_with_clocks(all, machines);
     for (std::size_t i = 0; i < all.size(); ++i)
-      out << (i == 0 ? "" : "\n") << print_round(*all[i], conditions[i], color, notes)
+      out << (i == 0 ? "" : "\n") << print_round(*all[i], problems[i], color, notes)
           << print_member_rtts(*all[i], color) << print_threshold_table(*all[i], color)
           << print_unmeasured_signals(*all[i], with_clocks, color, notes);
     const bool many = rounds->size() > 1;
@@ -199,7 +203,7 @@ int run_once(const Flags& flags, const config::Config& config, std::ostream& out
     print_causes(causes, out);
   }
   out.flush();
-  if (report_failures(conditions, flags.fail_on, err)) return 3;
+  if (report_failures(problems, flags.fail_on, err)) return 3;
   return silent.empty() && found.complete ? 0 : 1;
 }
 

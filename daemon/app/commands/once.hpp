@@ -4,7 +4,7 @@
 #include "config/config.hpp"
 #include "daemon/alerting/causes/cause.hpp"
 #include "daemon/app/commands/flags.hpp"
-#include "daemon/history/journal/event.hpp"
+#include "daemon/history/changes/problem_list.hpp"
 
 namespace qw {
 
@@ -13,8 +13,7 @@ namespace qw {
 int run_once(const Flags& flags, const config::Config& config, std::ostream& out, std::ostream& err,
              bool color);
 
-/// The conditions of each round, as the daemon would show them after its first probe.
-std::vector<std::vector<journal::Condition>> conditions_in(const std::vector<Round>& rounds,
-                                                           const causes::Causes& causes);
+/// The problems of each round, as the daemon would show them after its first probe.
+std::vector<journal::ProblemList> problems_in(const std::vector<Round>& rounds, const causes::Causes& causes);
 
 }  // namespace qw

@@ -137,7 +137,7 @@ class Printer {
   Printer(const Round& round, bool color, std::vector<std::string>& notes)
       : round_(round), color_(color), judged_(round), members_(members_of(*round.facts)), notes_(notes) {}
 
-  std::string print(const std::vector<journal::Condition>& conditions) {
+  std::string print(const journal::ProblemList& problems) {
     std::string out =
         fmt::format("{} {}   {}, took {}\n", round_.target.system, shown(round_.target.name),
                     exact_time(round_.at), spoken_duration(seconds(round_.finished - round_.started)));
@@ -146,7 +146,7 @@ class Printer {
       out += fmt::format("  {}\n", shorten(round_.reason, 500));
     } else {
       out += leader_line();
-      out += findings(conditions);
+      out += findings(problems);
       out += write_check_line();
       out += blind_spot_lines();
     }
@@ -190,19 +190,19 @@ class Printer {
   }
 
   /// What is wrong, in the words of the status page, but for what other lines and tables say.
-  std::string findings(const std::vector<journal::Condition>& conditions) {
+  std::string findings(const journal::ProblemList& problems) {
     std::string out;
-    for (const auto& condition : conditions) {
+    for (const auto& problem : problems) {
       using journal::Kind;
-      if (condition.kind == Kind::consumer || condition.kind == Kind::round_trip) continue;
+      if (problem->kind == Kind::consumer || problem->kind == Kind::round_trip) continue;
       constexpr std::string_view kElsewhere[] = {"member_silent", "no_leader", "lost", "at_risk"};
-      if (std::ranges::find(kElsewhere, condition.what) != std::end(kElsewhere)) continue;
-      const auto subject = condition.subject.empty() ? "" : shown(condition.subject) + ": ";
+      if (std::ranges::find(kElsewhere, problem->what) != std::end(kElsewhere)) continue;
+      const auto subject = problem->subject.empty() ? "" : shown(problem->subject) + ": ";
       auto heading =
-          condition.kind == Kind::split_brain ? fmt::format("SPLIT BRAIN ({}): ", condition.what) : "";
-      if (condition.what == "isolated") heading = "ISOLATED LEADER: ";
+          problem->kind == Kind::split_brain ? fmt::format("SPLIT BRAIN ({}): ", problem->what) : "";
+      if (problem->what == "isolated") heading = "ISOLATED LEADER: ";
       constexpr std::string_view kInHeading = "split brain: ";
-      const auto text = condition.text.substr(condition.text.starts_with(kInHeading) ? kInHeading.size() : 0);
+      const auto text = problem->text.substr(problem->text.starts_with(kInHeading) ? kInHeading.size() : 0);
       out += fmt::format("  {}\n", paint(heading + subject + text, Tone::bad, color_));
     }
     if (out.empty() && claimants_ > 1) {
@@ -484,9 +484,9 @@ class Printer {
 
 }  // namespace
 
-std::string print_round(const Round& round, const std::vector<journal::Condition>& conditions, bool color,
+std::string print_round(const Round& round, const journal::ProblemList& problems, bool color,
                         std::vector<std::string>& notes) {
-  return Printer(round, color, notes).print(conditions);
+  return Printer(round, color, notes).print(problems);
 }
 
 std::string print_notes(const std::vector<std::string>& notes, bool color) {

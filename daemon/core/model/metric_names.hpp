@@ -31,6 +31,7 @@ inline constexpr std::string_view kClockSkewSeconds = "quorumwatch_clock_skew_se
 inline constexpr std::string_view kClockSkewState = "quorumwatch_clock_skew_state";
 inline constexpr std::string_view kClockSlewing = "quorumwatch_clock_slewing";
 inline constexpr std::string_view kClockState = "quorumwatch_clock_state";
+inline constexpr std::string_view kClockLastStepSeconds = "quorumwatch_clock_last_step_seconds";
 inline constexpr std::string_view kClockStepsTotal = "quorumwatch_clock_steps_total";
 inline constexpr std::string_view kClockSynchronised = "quorumwatch_clock_synchronised";
 inline constexpr std::string_view kClusterReset = "quorumwatch_cluster_reset";

@@ -127,10 +127,11 @@ ValuesByName clock_offsets(const Round& round) {
   return out;
 }
 
-/// A confirmed offset is worse than a larger one that is within its error.
+/// A confirmed offset is worse than a larger one that is within its error. Of those, the widest bound
+/// is kept, because it holds for all members.
 void keep_worst_clock(SignalValue& kept, const SignalValue& clock) {
   const auto rank = [](const SignalValue& one) {
-    return std::pair(std::max(std::abs(one.value) - one.error, 0.0), std::abs(one.value));
+    return std::pair(std::max(std::abs(one.value) - one.error, 0.0), std::abs(one.value) + one.error);
   };
   if (!kept || rank(clock) > rank(kept)) kept = clock;
 }

@@ -110,70 +110,27 @@ std::string name_culprit(const ConsumerRow& row, const Backlog* said) {
                                             spoken_duration(seconds(said->held)));
 }
 
-/// Each status is a condition of its own: when one takes the place of another, one ends and one begins.
 void find_status(const Round& round, const ConsumerRow& row, const Backlog* said, Findings& out) {
-  // What cannot be asked is neither wrong nor over.
-  if (row.status == ConsumerStatus::unknown) return;
-  const auto subject = name_of(Pair{row.group, row.topic});
-  for (std::size_t i = 0; i < kConsumerStatuses; ++i) {
-    const auto status = static_cast<ConsumerStatus>(i);
-    if (status == row.status || !severity_of(status) || !out.is_open(name(status), subject)) continue;
-    const auto now = severity_of(row.status) ? fmt::format("status is now {}: ", name(row.status)) : "";
-    out.fine(Kind::consumer, name(status), subject, now + describe(row), evidence_of(row));
-  }
   const auto severity = severity_of(row.status);
   if (!severity) return;
   const auto owners = describe_owners(partitions_with_status(round, row).owners);
-  out.holds({.kind = Kind::consumer,
-             .severity = *severity,
-             .what = std::string(name(row.status)),
-             .subject = subject,
-             .text = fmt::format("{}; {}{}{}", name(row.status), describe(row), name_culprit(row, said),
-                                 owners.empty() ? "" : fmt::format("; {} {}", name(row.status), owners)),
-             .evidence = evidence_of(row),
-             .size = row.messages,
-             .alert = alert_for(row.status)});
-}
-
-/// "group on topic" of all that is open now.
-std::set<std::string> open_names(const Findings& findings) {
-  std::set<std::string> out;
-  for (std::size_t i = 0; i < kConsumerStatuses; ++i)
-    out.merge(findings.open_subjects(name(static_cast<ConsumerStatus>(i))));
-  return out;
-}
-
-std::set<Pair> find_lower_bounds(const Picked& samples) {
-  std::set<Pair> out;
-  for (const auto* sample : samples.consumers) {
-    if (sample->series->family->name == metric::kConsumerLagErrorSeconds && std::isinf(sample->value))
-      out.insert(pair_of(*sample));
-  }
-  return out;
-}
-
-void find_recovered_lag(const Picked& samples, Findings& out) {
-  constexpr std::string_view kWhat = "consumer_lag";
-  const auto open = out.open_subjects(kWhat);
-  if (open.empty()) return;
-  const auto lower_bounds = find_lower_bounds(samples);
-  for (const auto* sample : samples.consumers) {
-    const auto pair = pair_of(*sample);
-    if (sample->series->family->name != metric::kConsumerLagSeconds || !open.contains(name_of(pair)))
-      continue;
-    out.fine(Kind::consumer, kWhat, name_of(pair),
-             fmt::format("{}consumer lag is down to {}",
-                         lower_bounds.contains(pair) ? "the lower bound of the " : "",
-                         spoken_duration(sample->value)),
-             {{std::string(metric::kConsumerLagSeconds), print_number(sample->value)}});
-  }
+  out.notes.push_back(
+      {.kind = Kind::consumer,
+       .severity = *severity,
+       .what = std::string(name(row.status)),
+       .subject = name_of(Pair{row.group, row.topic}),
+       .text = fmt::format("{}; {}{}{}", name(row.status), describe(row), name_culprit(row, said),
+                           owners.empty() ? "" : fmt::format("; {} {}", name(row.status), owners)),
+       .evidence = evidence_of(row),
+       .size = row.messages,
+       .alert = std::string(alert_for(row.status))});
 }
 
 void find_counts(const Picked& samples, Counters& counters, Findings& out) {
   for (const auto* sample : samples.rebalances) {
     const double count = counters.rise(*sample);
     if (count <= 0) continue;
-    out.happened(
+    out.events.push_back(
         {.kind = Kind::consumer,
          .severity = Severity::info,
          .what = "rebalanced",
@@ -185,7 +142,7 @@ void find_counts(const Picked& samples, Counters& counters, Findings& out) {
   for (const auto* sample : samples.lost) {
     const double count = counters.rise(*sample);
     if (count <= 0) continue;
-    out.happened(
+    out.events.push_back(
         {.kind = Kind::consumer,
          .severity = Severity::critical,
          .what = "messages_lost",
@@ -195,7 +152,7 @@ void find_counts(const Picked& samples, Counters& counters, Findings& out) {
              system_profile(sample->series->labels.get("system")).counts_all_lost_messages ? "" : "at least ",
              count, plural(count, "message was", "messages were"), plural(count, "it", "them")),
          .evidence = {{std::string(metric::kConsumerLostMessagesTotal), print_number(sample->value)}},
-         .alert = alert_for(ConsumerStatus::lossy)});
+         .alert = std::string(alert_for(ConsumerStatus::lossy))});
   }
 }
 
@@ -204,8 +161,8 @@ void find_counts(const Picked& samples, Counters& counters, Findings& out) {
 void lower_losses_of_unused_consumers(std::span<const std::pair<Labels, bool>> consumers_in_use,
                                       const health::Policy& policy, Findings& findings) {
   const auto alert = alert_for(ConsumerStatus::lossy);
-  std::vector<Findings::Finding*> losses;
-  for (auto* list : {&findings.events(), &findings.wrong()}) {
+  std::vector<Finding*> losses;
+  for (auto* list : {&findings.events, &findings.notes}) {
     for (auto& finding : *list) {
       if (finding.alert == alert) losses.push_back(&finding);
     }
@@ -225,15 +182,10 @@ void lower_losses_of_unused_consumers(std::span<const std::pair<Labels, bool>> c
 }
 
 void find_consumers(const Round& round, const Picked& samples, Memory& memory, Findings& out) {
-  const auto open = open_names(out);
   std::set<Pair> wanted;
-  std::size_t wrong = 0;
   for (const auto* sample : samples.consumer_statuses) {
     const auto status = consumer_status(sample->series->labels.get("status"));
-    const auto pair = pair_of(*sample);
-    // Of a thousand that stand still at once, as many are looked at as can be conditions.
-    const bool is_wrong = status && severity_of(*status) && ++wrong <= kMaxConditions;
-    if (is_wrong || (!open.empty() && open.contains(name_of(pair)))) wanted.insert(pair);
+    if (status && severity_of(*status) && wanted.size() < kMaxRecorded) wanted.insert(pair_of(*sample));
   }
   std::map<Pair, const Backlog*> backlogs;
   for (const auto& one : round.facts->backlogs) {
@@ -241,7 +193,6 @@ void find_consumers(const Round& round, const Picked& samples, Memory& memory, F
   }
   for (const auto& row : rows_of(samples, wanted))
     find_status(round, row, backlogs[{row.group, row.topic}], out);
-  find_recovered_lag(samples, out);
   find_counts(samples, memory.counters, out);
 }
 

@@ -57,49 +57,34 @@ class Finder {
   }
 
   void views() {
-    if (!row_.views) return;
-    if (*row_.views <= 1)
-      return out_.fine(Kind::election, "views_disagree", scope_, "members no longer report different leaders",
-                       evidence_of_leaders(row_));
+    if (row_.views.value_or(0) <= 1) return;
     Evidence evidence = evidence_of_leaders(row_);
     add_evidence(evidence, metric::kLeaderViews, row_.views);
-    out_.holds({.kind = Kind::election,
-                .severity = Severity::warning,
-                .what = "views_disagree",
-                .subject = scope_,
-                .text = fmt::format("members report {:.0f} different leaders for the latest epoch{}{}",
-                                    *row_.views, dissent_.empty() ? "" : ": ", dissent_),
-                .evidence = std::move(evidence)});
+    out_.notes.push_back(
+        {.kind = Kind::election,
+         .severity = Severity::warning,
+         .what = "views_disagree",
+         .subject = scope_,
+         .text = fmt::format("members report {:.0f} different leaders for the latest epoch{}{}", *row_.views,
+                             dissent_.empty() ? "" : ": ", dissent_),
+         .evidence = std::move(evidence)});
   }
 
   void fenced_split() {
     if (row_.fenced != 1.0) return;
-    out_.holds({.kind = Kind::split_brain,
-                .severity = Severity::warning,
-                .what = "fenced",
-                .subject = scope_,
-                .text = fmt::format(
-                    "{} claim leadership at the same time (the stale leader is fenced and cannot commit){}",
-                    leaders_.size() > 1 ? join_names(leaders_) : "two members", describe_overlap(row_)),
-                .evidence = evidence_of_split(row_),
-                .size = row_.overlap_lower_seconds});
-  }
-
-  void recoveries() {
-    if (row_.in_use == 0.0) out_.fine(Kind::election, "no_leader", scope_, "no longer in use");
-    if (row_.absent_seconds == 0.0 && out_.is_open("no_leader", scope_))
-      out_.fine(Kind::election, "no_leader", scope_, current_leaders(), evidence_of_leaders(row_));
-    end_split("unfenced", row_.unfenced);
-    end_split("fenced", row_.fenced);
-    end_split("identity", row_.identity);
+    out_.notes.push_back(
+        {.kind = Kind::split_brain,
+         .severity = Severity::warning,
+         .what = "fenced",
+         .subject = scope_,
+         .text = fmt::format(
+             "{} claim leadership at the same time (the stale leader is fenced and cannot commit){}",
+             leaders_.size() > 1 ? join_names(leaders_) : "two members", describe_overlap(row_)),
+         .evidence = evidence_of_split(row_),
+         .size = row_.overlap_lower_seconds});
   }
 
  private:
-  std::string current_leaders() const {
-    if (leaders_.empty()) return "";
-    return join_names(leaders_) + (leaders_.size() == 1 ? " is the leader" : " are leaders");
-  }
-
   void election(const Sample& sample) {
     const double count = counters_.rise(sample);
     if (count <= 0) return;
@@ -108,17 +93,18 @@ class Finder {
     evidence.emplace_back(series_name(metric::kLeaderElectionsTotal, "cause", cause),
                           print_number(sample.value));
     if (cause == "failed") {
-      out_.happened({.kind = Kind::election,
-                     .severity = Severity::warning,
-                     .what = "failed",
-                     .subject = scope_,
-                     .text = fmt::format("{:.0f} {} with no leader observed", count,
-                                         plural(count, "epoch passed", "epochs passed")),
-                     .evidence = std::move(evidence)});
+      out_.events.push_back({.kind = Kind::election,
+                             .severity = Severity::warning,
+                             .what = "failed",
+                             .subject = scope_,
+                             .text = fmt::format("{:.0f} {} with no leader observed", count,
+                                                 plural(count, "epoch passed", "epochs passed")),
+                             .evidence = std::move(evidence)});
       return;
     }
     const auto words = std::ranges::find(kCauses, cause, &CauseWords::cause);
     if (words == kCauses.end()) return;
+    evidence.emplace_back(kElectionsEvidence, print_number(count));
     if (!election_reason_.empty()) evidence.emplace_back("reason", election_reason_);
     const auto how =
         count == 1 ? std::string(words->one) : fmt::format(fmt::runtime(words->many), print_number(count));
@@ -134,12 +120,12 @@ class Finder {
     } else {
       text = fmt::format("{}{}; {} claim leadership{}", how, epoch, join_names(leaders_), before);
     }
-    out_.happened({.kind = Kind::election,
-                   .severity = words->severity,
-                   .what = std::string(cause),
-                   .subject = scope_.empty() && leaders_.size() == 1 ? leaders_.front() : scope_,
-                   .text = std::move(text),
-                   .evidence = std::move(evidence)});
+    out_.events.push_back({.kind = Kind::election,
+                           .severity = words->severity,
+                           .what = std::string(cause),
+                           .subject = scope_.empty() && leaders_.size() == 1 ? leaders_.front() : scope_,
+                           .text = std::move(text),
+                           .evidence = std::move(evidence)});
   }
 
   void regression(const Sample& sample) {
@@ -147,7 +133,7 @@ class Finder {
     if (count <= 0) return;
     auto evidence = evidence_of_leaders(row_);
     evidence.emplace_back(metric::kLeaderEpochRegressionsTotal, print_number(sample.value));
-    out_.happened(
+    out_.events.push_back(
         {.kind = Kind::election,
          .severity = Severity::critical,
          .what = "epoch_regression",
@@ -155,18 +141,6 @@ class Finder {
          .text = "a member's epoch went backwards (restored backup, wiped disk or different cluster)",
          .evidence = std::move(evidence),
          .alert = "QuorumwatchEpochRegression"});
-  }
-
-  void end_split(std::string_view what, const std::optional<double>& flag) {
-    // Without a flag, the signal has withdrawn its confirmation but cannot check all members.
-    if (flag == 1.0 || (!flag && row_.unchecked.empty()) || !out_.is_open(what, scope_)) return;
-    auto text = current_leaders();
-    const auto lasted = what == "identity" ? "" : describe_overlap(row_);
-    if (!lasted.empty())
-      text += (text.empty() ? "leaders overlapped" : "; leaders overlapped") +
-              lasted.substr(lasted.starts_with(", for") ? 1U : 0U);
-    if (!flag) text += (text.empty() ? "" : "; ") + describe_unchecked(row_);
-    out_.fine(Kind::split_brain, what, scope_, std::move(text), evidence_of_split(row_));
   }
 
   const LeadershipRow& row_;
@@ -198,7 +172,6 @@ void find_leadership(const Picked& samples, Memory& memory, Findings& out) {
     finder.elections(counters[row.scope]);
     finder.views();
     finder.fenced_split();
-    finder.recoveries();
   }
 }
 

@@ -9,8 +9,8 @@
 namespace qw::journal {
 namespace {
 
-Findings::Finding finding_of(const Sample& sample, Kind kind, Severity severity, std::string_view what,
-                             std::string text) {
+Finding finding_of(const Sample& sample, Kind kind, Severity severity, std::string_view what,
+                   std::string text) {
   const auto& labels = sample.series->labels;
   return {.kind = kind,
           .severity = severity,
@@ -50,29 +50,25 @@ std::string risk_of(std::string_view reason) {
 }  // namespace
 
 void find_locks(const Picked& samples, Findings& out) {
-  std::set<std::string> stalled;
   for (const auto& sample : samples.leadership) {
     const auto family = sample.series->family->name;
-    if (family == metric::kLeaderWithoutLock) {
+    if (family == metric::kLeaderWithoutLock && sample.value == 1) {
       auto finding = finding_of(sample, Kind::split_brain, Severity::critical, "without_lock",
                                 describe_missing_lock(samples));
       finding.alert = "QuorumwatchLeaderWithoutLock";
-      out.judge(sample.value, std::move(finding));
-    } else if (family == metric::kLockRisk) {
+      out.notes.push_back(std::move(finding));
+    } else if (family == metric::kLockRisk && sample.value == 1) {
       const auto reason = sample.series->labels.get("reason");
-      out.judge(sample.value, finding_of(sample, Kind::target, Severity::info, reason, risk_of(reason)));
+      out.notes.push_back(finding_of(sample, Kind::target, Severity::info, reason, risk_of(reason)));
     } else if (family == metric::kLeaderStalledSeconds &&
                sample.value > threshold_of(samples.tuning, Threshold::leader_stalled)) {
       auto finding = finding_of(sample, Kind::election, Severity::critical, "leader_stalled",
                                 "leader has made no progress for " + spoken_duration(sample.value));
       finding.size = sample.value;
       finding.alert = "QuorumwatchLeaderStalled";
-      stalled.insert(finding.subject);
-      out.holds(std::move(finding));
+      out.notes.push_back(std::move(finding));
     }
   }
-  out.fine_except(Kind::election, "leader_stalled", stalled,
-                  "instance is making progress or is no longer the leader");
 }
 
 }  // namespace qw::journal

@@ -12,28 +12,19 @@
 
 namespace qw::journal {
 
-void find_recovered_members(const Round& round, Findings& out) {
-  if (out.open_subjects("member_silent").empty()) return;
-  for (const auto& member : members_in(*round.facts))
-    out.fine(Kind::target, "member_silent", subject_of(member), "member is responding again");
-}
-
 void find_warnings(const Round& round, Findings& out) {
   std::map<std::string, std::set<std::string>> by_member;
   for (const auto& warning : round.facts->warnings)
     by_member[subject_of(warning.member)].insert(shorten(warning.text, kMaxText));
-  std::set<std::string> warned;
   for (const auto& [member, texts] : by_member) {
-    warned.insert(member);
     const auto text = fmt::format("{}", fmt::join(texts, "; "));
-    out.holds({.kind = Kind::target,
-               .severity = Severity::info,
-               .what = "warned",
-               .subject = member,
-               .text = text,
-               .evidence = {}});
+    out.notes.push_back({.kind = Kind::target,
+                         .severity = Severity::info,
+                         .what = "warned",
+                         .subject = member,
+                         .text = text,
+                         .evidence = {}});
   }
-  out.fine_except(Kind::target, "warned", warned, "warning cleared");
 }
 
 void find_another_cluster(const Round& round, Memory& memory, Findings& out) {
@@ -51,14 +42,15 @@ void find_another_cluster(const Round& round, Memory& memory, Findings& out) {
   if (led.size() != 1 || *led.begin() == memory.cluster) return;
   const auto before = std::exchange(memory.cluster, *led.begin());
   if (before.empty()) return;
-  out.happened({.kind = Kind::target,
-                .severity = Severity::warning,
-                .what = "another_cluster",
-                .subject = "",
-                .text = "cluster ID changed: the cluster was restored from a backup, upgraded into a new "
-                        "cluster or rebuilt",
-                .evidence = {{"cluster", sanitize(memory.cluster, kMaxSubject)},
-                             {"cluster_before", sanitize(before, kMaxSubject)}}});
+  out.events.push_back({.kind = Kind::target,
+                        .severity = Severity::warning,
+                        .what = "another_cluster",
+                        .subject = "",
+                        .text =
+                            "cluster ID changed: the cluster was restored from a backup, upgraded into a new "
+                            "cluster or rebuilt",
+                        .evidence = {{"cluster", sanitize(memory.cluster, kMaxSubject)},
+                                     {"cluster_before", sanitize(before, kMaxSubject)}}});
 }
 
 }  // namespace qw::journal

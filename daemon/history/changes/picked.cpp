@@ -9,9 +9,8 @@
 namespace qw::journal {
 namespace {
 
-constexpr std::array<std::string_view, 6> kOfWires{metric::kRttSeconds,   metric::kRttLossSamples,
-                                                   metric::kRttLossRatio, metric::kRttLossConfirmed,
-                                                   metric::kRttSlow,      metric::kRttPeerHeldSeconds};
+constexpr std::array kOfWires{metric::kRttSeconds, metric::kRttLossSamples, metric::kRttLossRatio,
+                              metric::kRttSlow, metric::kRttPeerHeldSeconds};
 /// Rounds without a counter until it is forgotten.
 constexpr std::uint64_t kForgetAfter = 256;
 
@@ -26,7 +25,6 @@ Picker::Topic Picker::topic_of(const MetricFamily& of_sample) {
   if (family.starts_with(metric::kLeaderPrefix) || family.starts_with(metric::kQuorumPrefix) ||
       family.starts_with(metric::kSplitBrainPrefix) || family.starts_with(metric::kLockPrefix))
     return Topic::leadership;
-  if (family.starts_with(metric::kReplicationPrefix)) return Topic::replication;
   if (family.starts_with(metric::kClockPrefix)) return Topic::clock;
   if (std::ranges::find(kOfWires, family) != kOfWires.end()) return Topic::wire;
   if (family == metric::kConsumerStatus) return Topic::consumer_status;
@@ -55,9 +53,6 @@ Picked Picker::pick(const Round& round) {
         break;
       case Topic::leadership:
         out.leadership.push_back(sample);
-        break;
-      case Topic::replication:
-        out.replication.push_back(sample);
         break;
       case Topic::wire:
         out.wires.push_back(sample);

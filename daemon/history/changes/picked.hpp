@@ -11,7 +11,7 @@ namespace qw::journal {
 /// The samples of one round that changes are read from, by what they are about. Of 20,000 samples of a large
 /// target few are.
 struct Picked {
-  std::vector<Sample> leadership, replication, wires, clocks, states;
+  std::vector<Sample> leadership, wires, clocks, states;
   std::vector<const Sample*> consumer_statuses;  ///< those that are 1
   std::vector<const Sample*> consumers;          ///< what else is said of groups and topics
   std::vector<const Sample*> rebalances, lost;
@@ -27,7 +27,6 @@ class Picker {
   enum class Topic : std::uint8_t {
     none,
     leadership,
-    replication,
     wire,
     clock,
     state,

@@ -30,21 +30,18 @@ void find_states(const Round& round, const Picked& samples, Memory& memory, Find
   for (const auto& sample : samples.states) {
     const auto& family = *sample.series->family;
     const auto& fault = family.fault;
-    Findings::Finding finding{
-        .kind = fault.kind,
-        .severity = fault.needs_all ? Severity::warning : fault.severity,
-        .what = std::string(fault.what),
-        .subject = subject_of(health::journal_subject(sample, health::label(&sample, "member"))),
-        .text = std::string(fault.text) + survey.detail(sample),
-        .evidence = {{std::string(family.name), print_number(sample.value)}},
-        .flickers = fault.flickers,
-        .size = sample.value,
-        .alert = fault.alert};
-    if (fault.when != FaultWhen::rises) {
-      out.judge(is_faulty(sample) ? 1.0 : 0.0, std::move(finding));
-    } else if (memory.counters.rise(sample) > 0) {
-      out.happened(std::move(finding));
-    }
+    const bool is_event = fault.when == FaultWhen::rises;
+    if (is_event ? memory.counters.rise(sample) <= 0 : !is_faulty(sample)) continue;
+    Finding finding{.kind = fault.kind,
+                    .severity = fault.needs_all ? Severity::warning : fault.severity,
+                    .what = std::string(fault.what),
+                    .subject = subject_of(health::journal_subject(sample, health::label(&sample, "member"))),
+                    .text = std::string(fault.text) + survey.detail(sample),
+                    .evidence = {{std::string(family.name), print_number(sample.value)}},
+                    .flickers = fault.flickers,
+                    .size = sample.value,
+                    .alert = std::string(fault.alert)};
+    (is_event ? out.events : out.notes).push_back(std::move(finding));
   }
 }
 

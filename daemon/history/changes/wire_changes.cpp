@@ -13,7 +13,7 @@ namespace {
 
 /// What the samples of one round say of the way to a member by one method.
 struct Way {
-  std::optional<double> seconds, held, samples, loss, confirmed, wire, peer, self;
+  std::optional<double> seconds, held, samples, loss, wire, peer, self;
 };
 using Ways = std::map<std::pair<std::string_view, std::string_view>, Way>;
 
@@ -24,7 +24,6 @@ void take(const Sample& sample, Way& into) {
   if (family == metric::kRttPeerHeldSeconds) into.held = sample.value;
   if (family == metric::kRttLossSamples) into.samples = sample.value;
   if (family == metric::kRttLossRatio) into.loss = sample.value;
-  if (family == metric::kRttLossConfirmed && labels.has("direction", "any")) into.confirmed = sample.value;
   if (family == metric::kRttSlow) {
     const auto part = labels.get("part");
     (part == "wire" ? into.wire : part == "peer" ? into.peer : into.self) = sample.value;
@@ -49,27 +48,20 @@ std::string time_words(const Way& way) {
   return way.seconds ? fmt::format("; round-trip time is {}", spoken_duration(*way.seconds)) : "";
 }
 
-/// Releases up to 0.5.0 had a condition for each direction, which their journals may leave open.
-void find_end_of_loss(const Way& way, const std::string& subject, Findings& out) {
-  if (way.confirmed != 0.0) return;
-  for (const auto* what : {"loss", "loss_forward", "loss_backward"})
-    out.fine(Kind::round_trip, what, subject);
-}
-
 /// Below this it is what any busy machine takes.
 constexpr double kLongHeld = 0.001;
 
 void judge_slow(const Way& way, const std::string& subject, Findings& out) {
   const auto judge = [&](const std::optional<double>& flag, std::string_view what, std::string_view text) {
-    if (!out.matters(flag, what, subject)) return;
-    out.judge(flag, {.kind = Kind::round_trip,
-                     .severity = Severity::warning,
-                     .what = std::string(what),
-                     .subject = subject,
-                     .text = std::string(text) + time_words(way),
-                     .evidence = evidence_of(way),
-                     .flickers = true,
-                     .size = way.seconds});
+    if (flag != 1.0) return;
+    out.notes.push_back({.kind = Kind::round_trip,
+                         .severity = Severity::warning,
+                         .what = std::string(what),
+                         .subject = subject,
+                         .text = std::string(text) + time_words(way),
+                         .evidence = evidence_of(way),
+                         .flickers = true,
+                         .size = way.seconds});
   };
   judge(way.wire, "slow_wire", "network latency is at least 50% above its best in the last hour");
   // It is the median, and some packets in ten are enough for the verdict.
@@ -81,37 +73,28 @@ void judge_slow(const Way& way, const std::string& subject, Findings& out) {
 /// Only where packets are sent for their own sake: elsewhere a member that says nothing is one that did not
 /// answer.
 void judge_answers(const Way& way, std::optional<double> seconds, const std::string& subject, Findings& out) {
-  if (!way.samples) return;
-  if (seconds) {
-    return out.fine(Kind::round_trip, "no_answer", subject,
-                    fmt::format("peer is replying again; round-trip time is {}", spoken_duration(*seconds)),
-                    evidence_of(way));
-  }
-  out.holds({.kind = Kind::round_trip,
-             .severity = Severity::warning,
-             .what = "no_answer",
-             .subject = subject,
-             .text = "no replies in this probe round" + loss_words(way),
-             .evidence = evidence_of(way)});
+  if (!way.samples || seconds) return;
+  out.notes.push_back({.kind = Kind::round_trip,
+                       .severity = Severity::warning,
+                       .what = "no_answer",
+                       .subject = subject,
+                       .text = "no replies in this probe round" + loss_words(way),
+                       .evidence = evidence_of(way)});
 }
 
 /// It is our own CPU that all ways have in common: one condition of the target.
 void judge_self(const Ways& ways, Findings& out) {
-  std::optional<double> any;
-  std::size_t slow = 0;
-  for (const auto& [key, way] : ways) {
-    if (!way.self) continue;
-    any = std::max(any.value_or(0), *way.self);
-    slow += *way.self == 1 ? 1 : 0;
-  }
-  out.judge(any,
-            {.kind = Kind::round_trip,
-             .severity = Severity::warning,
-             .what = "slow_self",
-             .subject = "",
-             .text = "the quorumwatch host is CPU-starved and sends probe packets late",
-             .evidence = {{"ways of " + series_name(metric::kRttSlow, "part", "self"), std::to_string(slow)}},
-             .flickers = true});
+  const auto slow = std::ranges::count_if(ways, [](const auto& entry) { return entry.second.self == 1.0; });
+  if (slow == 0) return;
+  // It makes measurements less precise, but is no fault of the target.
+  out.notes.push_back(
+      {.kind = Kind::round_trip,
+       .severity = Severity::info,
+       .what = "slow_self",
+       .subject = "",
+       .text = "the quorumwatch host is CPU-starved and sends probe packets late",
+       .evidence = {{"ways of " + series_name(metric::kRttSlow, "part", "self"), std::to_string(slow)}},
+       .flickers = true});
 }
 
 }  // namespace
@@ -129,7 +112,6 @@ void find_wires(const Picked& samples, Findings& out) {
   }
   for (const auto& [key, way] : ways) {
     const auto subject = subject_of(fmt::format("{} by {}", key.first, key.second));
-    find_end_of_loss(way, subject, out);
     judge_slow(way, subject, out);
     judge_answers(way, seconds_by_member[key.first], subject, out);
   }

@@ -155,30 +155,21 @@ std::vector<Event> CauseWatch::on_causes(const causes::Causes& all, WallTime at)
   return events;
 }
 
-void CauseWatch::note_folding(std::vector<Event>& events) const {
-  for (auto& event : events) {
-    const bool has_ended = event.kind == Kind::alert && event.change == Change::ended &&
-                           (event.text == kPendingEnded || event.text.starts_with("resolved"));
-    if (!has_ended) continue;
-    const auto cause = std::ranges::find_if(open_, [&event](const auto& entry) {
-      return entry.second.found && std::ranges::count(entry.second.targets, event.target) > 0;
-    });
-    if (cause == open_.end()) continue;
-    event.text = "the problem may continue, because the alert can be folded under this cause: " +
-                 cause->second.journaled.text;
-  }
-}
-
 void CauseWatch::restore(const Event& began) {
   open_[{began.what, began.subject}].journaled = began;
 }
 
-std::vector<Event> CauseWatch::settle(WallTime at) {
+std::vector<Event> CauseWatch::settle(WallTime at, const std::function<bool(const TargetId&)>& is_healthy) {
   std::vector<Event> events;
   std::erase_if(open_, [&](const auto& entry) {
-    if (!entry.second.found)
-      events.push_back(end_of(entry.second.journaled, at, "ended while the daemon was down"));
-    return !entry.second.found;
+    const Open& open = entry.second;
+    if (open.found) return false;
+    if (is_healthy) {
+      const auto targets = targets_of_cause(open.journaled);
+      if (targets.empty() || !std::ranges::all_of(targets, is_healthy)) return false;
+    }
+    events.push_back(end_of(open.journaled, at, "ended while the daemon was down"));
+    return true;
   });
   return events;
 }

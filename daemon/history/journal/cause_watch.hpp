@@ -1,4 +1,5 @@
 #pragma once
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -19,13 +20,11 @@ class CauseWatch {
  public:
   /// The causes that began, ended or changed since the last call.
   std::vector<Event> on_causes(const causes::Causes& all, WallTime at);
-  /// Rewords the ends of alerts on targets that a current cause affects. A folded alert ends like one whose
-  /// problem was fixed.
-  void note_folding(std::vector<Event>& events) const;
   /// A cause that an earlier run left open. It continues without a new event if it is found again.
   void restore(const Event& began);
-  /// Ends the restored causes that were not found again.
-  std::vector<Event> settle(WallTime at);
+  /// Ends the restored causes that were not found again. With `is_healthy`, only those whose targets all
+  /// pass that test end.
+  std::vector<Event> settle(WallTime at, const std::function<bool(const TargetId&)>& is_healthy = nullptr);
 
  private:
   struct Open {

@@ -53,4 +53,9 @@ bool is_update(const Event& event) {
   return event.change == Change::happened && !evidence_named(event, kUpdate).empty();
 }
 
+bool is_leader_change(const Event& event) {
+  return event.kind == Kind::election && event.change == Change::happened &&
+         (event.what == "planned" || event.what == "unplanned" || event.what == "unknown");
+}
+
 }  // namespace qw::journal

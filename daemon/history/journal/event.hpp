@@ -49,18 +49,7 @@ std::string_view evidence_named(const Event& event, std::string_view name);
 inline constexpr std::string_view kUpdate = "update";
 bool is_update(const Event& event);
 
-/// Something that is wrong now, as the samples of the last rounds say it. Alerts are not among them: they
-/// have a state of their own.
-struct Condition {
-  Kind kind = Kind::target;
-  Severity severity = Severity::warning;
-  TargetId target;
-  std::string subject, what, text;
-  WallTime since;  ///< when we saw it first; it may have begun before we could look
-  /// Since when the target has not answered, so that nobody knows whether it is still so.
-  std::optional<WallTime> unknown_since;
-  std::vector<std::pair<std::string, std::string>> evidence;
-  bool told = true;  ///< an event has told that it began
-};
+/// An election that had a winner.
+bool is_leader_change(const Event& event);
 
 }  // namespace qw::journal

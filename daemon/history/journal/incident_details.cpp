@@ -99,7 +99,7 @@ class IncidentEvents {
   bool is_context(const Event& event) const {
     const auto& record = details_.record;
     if (event.at < record.since - kToldLate || event.at > record.ended.value_or(event.at)) return false;
-    if (event.what == "pending" || event.what == "acknowledged" || event.what == "slow_self") return false;
+    if (event.what == "pending" || event.what == "slow_self") return false;
     return event.target.name.empty() || std::ranges::binary_search(record.targets, event.target);
   }
 

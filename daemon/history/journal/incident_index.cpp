@@ -24,8 +24,8 @@ constexpr std::size_t kMaxSimultaneous = 256;
 constexpr Nanoseconds kNextSymptom = std::chrono::seconds(15);
 /// Most symptoms of a fault appear within this time from its start.
 constexpr Nanoseconds kOnset = std::chrono::minutes(1);
-/// A warning usually fires 5 minutes after its problem began.
-constexpr Nanoseconds kAlertWait = std::chrono::minutes(6);
+/// A cause accounts for the symptoms that appear within this time.
+constexpr Nanoseconds kLastSymptom = std::chrono::minutes(6);
 constexpr std::string_view kClusterTopic = "cluster", kClockTopic = "clock", kLatencyTopic = "latency";
 
 /// Problems in different topics rarely have the same cause, even on one target.
@@ -101,7 +101,7 @@ bool reports_cause(const Event& alert, const Event& cause) {
 
 /// Whether a recent cause can account for a new problem. Another unreachable member is a fault of its own.
 bool accounts_for(const AttachedCause& cause, const Event& problem) {
-  if (cause.ended || problem.at - cause.since > kAlertWait || problem.what == "member_silent") return false;
+  if (cause.ended || problem.at - cause.since > kLastSymptom || problem.what == "member_silent") return false;
   return problem.severity < Severity::critical || !evidence_named(cause.diagnosis, "can_damage").empty();
 }
 
@@ -259,6 +259,7 @@ const IncidentRecord* IncidentIndex::take(const Event& event) {
   first_event_ = std::min(first_event_, event.at);
   if (targets_.size() >= next_sweep_) forget_idle_targets();
   const bool is_alert = event.kind == Kind::alert;
+  if (is_alert && event.what == "pending") note_pending(event);
   // The daemon's own CPU load is no fault of the target.
   if (event.kind == Kind::daemon || event.kind == Kind::delivery || event.what == "slow_self" ||
       (is_alert && event.what != "firing"))
@@ -311,11 +312,29 @@ const IncidentRecord* IncidentIndex::take(const Event& event) {
   return entry->settle(event.at);
 }
 
+/// The alert of a plain rule belongs to the incident in which its condition began, however late it fires.
+void IncidentIndex::note_pending(const Event& alert) {
+  const auto found = targets_.find(alert.target);
+  if (found == targets_.end()) return;
+  auto& target = found->second;
+  if (alert.change == Change::ended) {
+    // If the alert fires, that is its next event.
+    if (auto pending = target.pending.extract(alert.subject))
+      target.last_pending = {alert.subject, std::move(pending.mapped())};
+    return;
+  }
+  target.last_pending = {};
+  auto problem = alert;
+  problem.severity = Severity::warning;
+  if (auto incident = choose(target, problem); incident && target.pending.size() < kMaxSimultaneous)
+    target.pending[alert.subject] = std::move(incident);
+}
+
 /// Whether something that began at `at` is close enough in time to be part of the latest incident.
 bool IncidentIndex::continues(const Latest& latest, WallTime at) {
   const auto entry = current(latest.incident);
   // A change that lies far ahead was made before the clock was set back.
-  if (!entry || latest.changed - at > kAlertWait) return false;
+  if (!entry || latest.changed - at > kLastSymptom) return false;
   // An alert resolves only after a calm period, so what follows it is a new fault.
   if (!entry->is_open() && entry->record.alert) return at <= latest.changed;
   return at - latest.changed <= kNextSymptom ||
@@ -335,6 +354,10 @@ IncidentIndex::EntryPtr IncidentIndex::choose(const TargetState& target, const E
     if (open.is_outage && open.topic == kClusterTopic) outage = open.incident;
   }
   if (same_alert) return current(same_alert);
+  if (const auto& [subject, incident] = target.last_pending;
+      event.kind == Kind::alert && subject == event.subject) {
+    if (auto entry = current(incident); entry->is_open()) return entry;
+  }
   // A member can fail long after a minor problem of that member began.
   if (same_part && event.what != "member_silent") return current(same_part);
 
@@ -343,9 +366,11 @@ IncidentIndex::EntryPtr IncidentIndex::choose(const TargetState& target, const E
     auto entry = current(latest->second.incident);
     const auto& record = entry->record;
     const auto quiet = std::chrono::abs(event.at - latest->second.changed);
-    const bool is_its_alert = event.kind == Kind::alert && entry->is_open() && quiet <= kAlertWait;
     const auto explains = [&event](const AttachedCause& cause) { return accounts_for(cause, event); };
-    if (continues(latest->second, event.at) || is_its_alert || entry->is_relapse(event, quiet) ||
+    // The first minute of an incident that has only alerts takes further alerts.
+    const bool is_onset =
+        event.kind == Kind::alert && entry->is_open() && event.at - record.episode_starts.back() <= kOnset;
+    if (continues(latest->second, event.at) || is_onset || entry->is_relapse(event, quiet) ||
         std::ranges::any_of(record.causes, explains))
       return entry;
   }
@@ -354,12 +379,11 @@ IncidentIndex::EntryPtr IncidentIndex::choose(const TargetState& target, const E
 
 IncidentIndex::EntryPtr IncidentIndex::choose_without_target(const Event& alert) const {
   for (const auto& entry : entries_ | std::views::reverse) {
-    if (!entry->is_open() && std::chrono::abs(alert.at - entry->changed) > kBefore) continue;
     const auto is_reported = [&alert](const AttachedCause& cause) {
-      return alert.at - cause.ended.value_or(alert.at) <= kOnset && reports_cause(alert, cause.diagnosis);
+      return reports_cause(alert, cause.diagnosis);
     };
     const auto& record = entry->record;
-    if (record.causes.empty() ? about(record.worst) == about(alert)
+    if (record.causes.empty() ? entry->is_relapse(alert, std::chrono::abs(alert.at - entry->changed))
                               : std::ranges::any_of(record.causes, is_reported))
       return entry;
   }
@@ -390,7 +414,7 @@ IncidentIndex::EntryPtr IncidentIndex::choose_for_cause(const Event& cause, Entr
   }
   // The diagnosis of an old fault can change at any time, and must not claim the problems of that time.
   const auto start = start_of(cause);
-  if (known && cause.at - start > kAlertWait) return known;
+  if (known && cause.at - start > kLastSymptom) return known;
 
   std::vector<Latest*> affected;
   for (const auto& id : targets_of_cause(cause)) {
@@ -414,9 +438,10 @@ IncidentIndex::EntryPtr IncidentIndex::choose_for_cause(const Event& cause, Entr
 
 void IncidentIndex::forget_idle_targets() {
   std::erase_if(targets_, [](const auto& entry) {
-    const auto& [problems, alerts, latest] = entry.second;
-    return problems.empty() && alerts.empty() &&
-           std::ranges::none_of(latest, [](const auto& topic) { return topic.second.incident != nullptr; });
+    const TargetState& target = entry.second;
+    return target.problems.empty() && target.alerts.empty() &&
+           std::ranges::none_of(target.latest,
+                                [](const auto& topic) { return topic.second.incident != nullptr; });
   });
   next_sweep_ = std::max(next_sweep_, 2 * targets_.size());
 }

@@ -47,10 +47,13 @@ class IncidentIndex {
   };
   struct TargetState {
     std::map<Key, Open> problems, alerts;
-    std::map<std::string_view, Latest> latest;  ///< by topic
+    std::map<std::string_view, Latest> latest;      ///< by topic
+    std::map<std::string, EntryPtr> pending;        ///< by the subject of the alert
+    std::pair<std::string, EntryPtr> last_pending;  ///< the one that ended last
   };
 
   static EntryPtr current(EntryPtr entry);
+  void note_pending(const Event& alert);
   static bool continues(const Latest& latest, WallTime at);
   static EntryPtr choose(const TargetState& target, const Event& event);
   EntryPtr choose_without_target(const Event& alert) const;

@@ -6,6 +6,7 @@
 
 #include "daemon/alerting/health/alerts.hpp"
 #include "daemon/core/base/text.hpp"
+#include "daemon/core/model/metric_names.hpp"
 #include "daemon/history/journal/cause_watch.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/report.hpp"
@@ -24,8 +25,7 @@ bool is_among(const std::vector<Event>& events, const Event& event) {
 }  // namespace
 
 std::uint64_t symptom_hash(const Event& event) {
-  return stable_hash(
-      fmt::format("{} {} {} {}", event.target.system, event.target.name, event.what, event.subject));
+  return symptom_hash(event.target, event.what, event.subject);
 }
 
 Severity IncidentRecord::current_severity() const {
@@ -46,13 +46,15 @@ std::string IncidentRecord::headline() const {
   std::string subject(event.kind == Kind::cause ? event.subject : label_of_alert(event, "host"));
   if (!event.target.name.empty()) subject = event.target.system + " " + event.target.name;
   auto title = title_of(event);
-  if (health::is_built_in(event.subject) && !is_among(ongoing, event)) title = in_past_tense(title);
+  const bool is_open = is_among(ongoing, event);
+  if (health::is_built_in(event.subject) && (!is_open || headline_period.ended)) title = in_past_tense(title);
+  if (is_open && headline_period.ended) title += kNoLongerObserved;
   return fmt::format("{}: {}", subject.empty() ? "quorumwatch" : subject, title);
 }
 
 std::string IncidentRecord::summary() const {
   if (worst.kind == Kind::cause) return cause();
-  const bool has_ended = !is_among(ongoing, worst);
+  const bool has_ended = !is_among(ongoing, worst) || has_recovered(worst);
   auto text = describe(worst, has_ended);
   if (!has_ended || worst.kind != Kind::alert) return text;
   // The later sentences of a description give advice. A user's own words are only quoted.
@@ -112,23 +114,13 @@ std::string IncidentRecord::cause() const {
                      describe(other.diagnosis, other.ended.has_value()));
 }
 
-std::string_view IncidentRecord::first_step(std::span<const Condition> current) const {
+std::string_view IncidentRecord::first_step() const {
   for (const auto& event : ongoing) {
     // The step of a built-in warning does not fit an outage whose page is still waiting.
     if (event.severity < ongoing.front().severity && health::is_built_in(event.subject)) continue;
     // The journal keeps only the steps of alerts up to date.
     const auto step = evidence_named(event, "first_step");
     if (event.kind == Kind::alert && !step.empty()) return step;
-  }
-  if (ongoing.empty()) return {};
-  const auto& problem = ongoing.front();
-  for (const auto& condition : current) {
-    if (condition.target != problem.target || condition.what != problem.what ||
-        condition.subject != problem.subject)
-      continue;
-    for (const auto& [fact, value] : condition.evidence) {
-      if (fact == "first_step") return value;
-    }
   }
   return {};
 }
@@ -150,9 +142,17 @@ bool IncidentRecord::affects(std::string_view wanted) const {
          std::ranges::any_of(targets, [wanted](const TargetId& target) { return is_about(target, wanted); });
 }
 
-std::string_view IncidentRecord::members_of(const TargetId& target) const {
+std::string IncidentRecord::members_of(const TargetId& target) const {
+  if (is_split(worst.kind, worst.what) && worst.target == target) {
+    std::vector<std::string> leaders;
+    for (const auto& [fact, value] : worst.evidence) {
+      if (fact == metric::kLeaderClaim) leaders.push_back(value);
+    }
+    if (leaders.size() > 1) return join_names(leaders);
+  }
   for (const auto& attached : causes) {
-    if (const auto members = members_of_cause(attached.diagnosis, target); !members.empty()) return members;
+    if (const auto members = members_of_cause(attached.diagnosis, target); !members.empty())
+      return std::string(members);
   }
   return {};
 }

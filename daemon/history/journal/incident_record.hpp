@@ -4,19 +4,24 @@
 #include <memory>
 #include <optional>
 #include <set>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "daemon/alerting/causes/cause.hpp"
 #include "daemon/alerting/health/problem.hpp"
+#include "daemon/history/changes/problem_list.hpp"
 #include "daemon/history/journal/event.hpp"
 
 namespace qw::journal {
 
-/// In the end event of a problem: when its recovery began. The verdict ends a problem some time after that.
+/// In an update or the end of a problem: when its recovery began. The verdict ends it some time after that.
 inline constexpr std::string_view kRecoveredEvidence = "recovered";
+inline bool has_recovered(const Event& event) {
+  return !evidence_named(event, kRecoveredEvidence).empty();
+}
+/// Follows the words for a problem that has recovered, but whose alert stays.
+inline constexpr std::string_view kNoLongerObserved = " (no longer observed)";
 
 struct Period {
   WallTime since = {};
@@ -71,14 +76,15 @@ struct IncidentRecord {
   std::string summary() const;
   /// Of the headline. Empty if none was identified.
   std::string cause() const;
-  /// Of the worst alert that still fires, or else of its worst problem among the `current` conditions.
-  std::string_view first_step(std::span<const Condition> current = {}) const;
+  /// Of the worst alert that still fires.
+  std::string_view first_step() const;
   /// "raised a critical alert" and so on. It says nothing about delivery.
   std::string_view notification() const;
   Nanoseconds duration(WallTime now) const;
   /// `wanted` is as for is_about().
   bool affects(std::string_view wanted) const;
-  std::string_view members_of(const TargetId& target) const;
+  /// The sides of a split brain, or else the members that a cause has affected.
+  std::string members_of(const TargetId& target) const;
 };
 
 using OpenIncidents = std::shared_ptr<const std::vector<IncidentRecord>>;

@@ -13,24 +13,6 @@
 namespace qw::journal {
 namespace {
 
-constexpr std::size_t kMostBefore = 8;
-
-bool is_effect(const Event& event) {
-  if (event.change == Change::ended) return false;
-  if (event.kind == Kind::election) return event.what != "planned" && event.what != "views_disagree";
-  return event.kind == Kind::split_brain || event.kind == Kind::quorum;
-}
-
-bool is_hint(const Event& event) {
-  return event.change == Change::began && event.severity == Severity::info;
-}
-
-bool is_precursor(const Event& event) {
-  if (event.change == Change::ended || is_hint(event) || is_update(event)) return false;
-  return event.kind == Kind::target || event.kind == Kind::replication || event.kind == Kind::round_trip ||
-         event.kind == Kind::clock;
-}
-
 bool is_problem(const Event& event) {
   if (event.kind == Kind::alert) return event.what == "firing";
   return event.kind != Kind::delivery && event.kind != Kind::daemon;
@@ -130,87 +112,6 @@ std::vector<Gap> find_gaps(const std::vector<Event>& events, const ReportOptions
     out.push_back({.from = std::max(*last, *options.last_alive), .to = options.to, .in_order = false});
   }
   std::erase_if(out, [&](const Gap& gap) { return gap.to < options.from || gap.from > options.to; });
-  return out;
-}
-
-namespace {
-
-/// All that may come before an effect, in order of time.
-class Precursors {
- public:
-  explicit Precursors(const std::vector<Event>& events) {
-    for (const auto& event : events) {
-      if (is_precursor(event)) began_.push_back(&event);
-    }
-    for (const auto& one : find_incidents(events, WallTime::min(), WallTime::max())) {
-      if (!is_precursor(*one.began)) continue;
-      lasting_.push_back(one);
-      const auto until = one.ended ? one.ended->at : WallTime::max();
-      longest_.push_back(longest_.empty() ? until : std::max(longest_.back(), until));
-    }
-  }
-
-  /// Whether there is any, without a walk over all.
-  bool any(WallTime at) const {
-    const auto [first, last] = just_before(at);
-    if (first != last) return true;
-    const auto count = began_by(at);
-    return count > 0 && longest_[count - 1] >= at;
-  }
-
-  std::vector<Precursor> of(const Event& effect) const {
-    const auto at = effect.at;
-    std::map<About, Precursor> latest;
-    const auto [first, last] = just_before(at);
-    for (auto one = first; one != last; ++one)
-      latest.insert_or_assign(about(**one), Precursor{.event = *one, .before = at - (*one)->at});
-    // What began longer ago and was still so.
-    for (std::size_t i = 0, count = began_by(at); i < count; ++i) {
-      const auto* began = lasting_[i].began;
-      const auto* ended = lasting_[i].ended;
-      if ((ended && ended->at < at) || began->target != effect.target || began->kind == Kind::clock) continue;
-      latest.try_emplace(about(*began), Precursor{.event = began, .before = at - began->at, .open = true});
-    }
-    std::vector<Precursor> out;
-    for (const auto& [key, one] : latest) out.push_back(one);
-    std::ranges::stable_sort(out, {}, &Precursor::before);
-    if (out.size() > kMostBefore) out.resize(kMostBefore);
-    return out;
-  }
-
- private:
-  using Events = std::vector<const Event*>;
-  std::pair<Events::const_iterator, Events::const_iterator> just_before(WallTime at) const {
-    const auto time = [](const Event* event) { return event->at; };
-    return {std::ranges::lower_bound(began_, at - kBefore, {}, time),
-            std::ranges::upper_bound(began_, at, {}, time)};
-  }
-  std::size_t began_by(WallTime at) const {
-    const auto end =
-        std::ranges::upper_bound(lasting_, at, {}, [](const auto& one) { return one.began->at; });
-    return static_cast<std::size_t>(end - lasting_.begin());
-  }
-
-  Events began_;
-  std::vector<Incident> lasting_;
-  std::vector<WallTime> longest_;  ///< until when one of the incidents up to this one lasted
-};
-
-}  // namespace
-
-Sequences find_sequences(const std::vector<Event>& events, const std::vector<const Event*>& effects) {
-  const Precursors precursors(events);
-  Sequences out;
-  for (auto effect = effects.rbegin(); effect != effects.rend(); ++effect) {
-    if (!is_effect(**effect)) continue;
-    if (out.list.size() == Sequences::kMost) {
-      ++out.left_out;
-    } else if (precursors.any((*effect)->at)) {
-      if (auto before = precursors.of(**effect); !before.empty())
-        out.list.push_back({.effect = *effect, .before = std::move(before)});
-    }
-  }
-  std::ranges::reverse(out.list);
   return out;
 }
 

@@ -40,6 +40,10 @@ Period longest_joined(std::vector<Period> periods) {
 }  // namespace
 
 void Occurrences::observe(const Event& event, std::string_view part, bool lasts) {
+  if (has_recovered(event)) {
+    end(event);
+    return;
+  }
   auto& all = by_target_[event.target];
   const auto symptom = symptom_hash(event);
   auto found = std::ranges::find_if(

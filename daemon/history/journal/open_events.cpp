@@ -43,18 +43,6 @@ About about(const Event& event) {
   return {event.target.system, event.target.name, event.kind, event.what, event.subject};
 }
 
-Event beginning_of(const Condition& condition) {
-  return {.at = condition.since,
-          .kind = condition.kind,
-          .change = Change::began,
-          .severity = condition.severity,
-          .target = condition.target,
-          .subject = condition.subject,
-          .what = condition.what,
-          .text = condition.text,
-          .evidence = condition.evidence};
-}
-
 Event end_of(const Event& began, WallTime at, std::string text,
              std::vector<std::pair<std::string, std::string>> evidence) {
   evidence.emplace_back("lasted_seconds", print_number(std::max(0.0, seconds(at - began.at))));

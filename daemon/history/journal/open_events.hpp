@@ -39,8 +39,6 @@ class OpenEvents {
 using About = std::tuple<std::string_view, std::string_view, Kind, std::string_view, std::string_view>;
 About about(const Event& event);
 
-/// The event that began it, without its evidence.
-Event beginning_of(const Condition& condition);
 /// The end of what `began` began; says how long it lasted.
 Event end_of(const Event& began, WallTime at, std::string text,
              std::vector<std::pair<std::string, std::string>> evidence = {});

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "daemon/core/base/time.hpp"
-#include "daemon/history/changes/findings.hpp"
 
 namespace qw::journal {
 
@@ -17,7 +16,7 @@ class Pace {
   static constexpr Nanoseconds kInterval = std::chrono::minutes(1);
 
   /// Whether it may be told now.
-  bool take(const ConditionKey& key, SteadyTime now) {
+  bool take(std::uint64_t key, SteadyTime now) {
     forget(now);
     auto& known = known_[key];
     const auto earned =
@@ -34,7 +33,7 @@ class Pace {
     return true;
   }
   /// How often the same was withheld since it was told last.
-  std::uint64_t withheld(const ConditionKey& key) {
+  std::uint64_t withheld(std::uint64_t key) {
     const auto found = known_.find(key);
     return found == known_.end() ? 0 : std::exchange(found->second.withheld, 0);
   }
@@ -54,7 +53,7 @@ class Pace {
     if (known_.size() >= kMost) known_.erase(known_.begin());
   }
 
-  std::map<ConditionKey, Known> known_;
+  std::map<std::uint64_t, Known> known_;
 };
 
 }  // namespace qw::journal

@@ -188,7 +188,6 @@ class Report {
     first_steps();
     incident_table(records);
     summary();
-    sequences();
     timeline();
     alerts();
     unknown();
@@ -225,7 +224,9 @@ class Report {
     }
     line("This report covers {} to {} UTC ({}), {}.{}\n", date_time(options_.from), date_time(options_.to),
          spoken(options_.to - options_.from),
-         options_.target.empty() ? "all targets" : "target " + escape_markdown(options_.target),
+         options_.is_of_one_incident ? "and only this incident"
+         : options_.target.empty()   ? "all targets"
+                                     : "target " + escape_markdown(options_.target),
          records.size() > 1
              ? fmt::format(" It has {} incidents; the data at risk is that of all of them.", records.size())
              : "");
@@ -302,6 +303,7 @@ class Report {
     if (one.ended && one.ended->change == Change::happened)
       return one.times > 1 ? "last at " + date_time(one.ended->at) : "-";
     if (one.ended) return "ended " + date_time(one.ended->at);
+    if (has_recovered(*one.worst)) return "no longer observed, but its alert stays";
     return is_running() ? "**ongoing**" : "unknown: quorumwatch is not running";
   }
 
@@ -331,7 +333,7 @@ class Report {
     // The figures of an open condition are those of its last update.
     const bool dated = one.ended == nullptr && one.worst != one.began;
     line("| {} | {}{} | {} | {} | {} |", name(one.worst->severity),
-         sentence(*one.worst, one.ended != nullptr),
+         sentence(*one.worst, one.ended != nullptr || has_recovered(*one.worst)),
          dated ? fmt::format(" (as of {})", date_time(one.worst->at).substr(11)) : "",
          date_time(one.began->at), duration, state_of(one));
   }
@@ -405,31 +407,6 @@ class Report {
         line("   Runbook: {}", markdown_link(runbook));
     }
     if (steps.size() > kMostSteps) line("\n{} more are listed below.", steps.size() - kMostSteps);
-    out_ += '\n';
-  }
-
-  void sequences() {
-    const auto found = find_sequences(events_, shown_);
-    if (found.list.empty()) return;
-    line("## Events before each loss of leader or quorum\n");
-    line("Events from all targets are included, each once. An earlier event is not necessarily the cause.\n");
-    if (found.left_out > 0)
-      line("{} earlier losses of a leader or a quorum are omitted; {}.\n", found.left_out, kAskForLess);
-    std::set<const Event*> listed;
-    for (const auto& [effect, before] : found.list) {
-      const auto is_listed = [&listed](const Precursor& one) { return listed.contains(one.event); };
-      if (std::ranges::all_of(before, is_listed)) continue;
-      line("* **{}** {}", time_of_day(effect->at), sentence(*effect));
-      for (const auto& one : before) {
-        if (!listed.insert(one.event).second) continue;
-        if (one.before == Nanoseconds(0)) {
-          line("  * in the same probe round: {}", sentence(*one.event));
-        } else {
-          line("  * {} earlier{}: {}", spoken(one.before), one.open ? ", ongoing at the time" : "",
-               sentence(*one.event));
-        }
-      }
-    }
     out_ += '\n';
   }
 
@@ -574,6 +551,15 @@ std::vector<const IncidentRecord*> incidents_in(const IncidentIndex& index, cons
 std::string write_report(std::vector<Event> events, const IncidentIndex& index,
                          const ReportOptions& options) {
   return Report(std::move(events), options).write(incidents_in(index, options));
+}
+
+std::string write_report(IncidentDetails incident, WallTime now) {
+  ReportOptions options;
+  options.from = std::ranges::fold_left(incident.events | std::views::transform(&Event::at),
+                                        incident.record.since, std::ranges::min);
+  options.to = incident.record.ended.value_or(now);
+  options.is_of_one_incident = true;
+  return Report(std::move(incident.events), options).write({&incident.record});
 }
 
 }  // namespace qw::journal

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "daemon/history/journal/event.hpp"
+#include "daemon/history/journal/incident_details.hpp"
 #include "daemon/history/journal/incident_index.hpp"
 
 namespace qw::journal {
@@ -13,6 +14,7 @@ struct ReportOptions {
   ReportOptions() = default;
   WallTime from, to;
   std::string target;  ///< "name" or "system/name"; empty: all
+  bool is_of_one_incident = false;
   std::uint64_t skipped_lines = 0;
   /// When the daemon was last known to live: of a journal that is still written to.
   std::optional<WallTime> last_alive;
@@ -21,10 +23,13 @@ struct ReportOptions {
 /// The incidents of the report's period and target, newest first.
 std::vector<const IncidentRecord*> incidents_in(const IncidentIndex& index, const ReportOptions& options);
 
-/// The incident report as Markdown: what was wrong, what came before what, and what nobody knew. `events`:
+/// The incident report as Markdown: what was wrong, what happened when, and what nobody knew. `events`:
 /// all of the journal, in the order in which they were written, or an Excerpt of it. Everything that a target
 /// said is escaped.
 std::string write_report(std::vector<Event> events, const IncidentIndex& index, const ReportOptions& options);
+
+/// The report of one incident.
+std::string write_report(IncidentDetails incident, WallTime now);
 
 /// `text` as it stands in Markdown, in tables too: no character of it means anything.
 std::string escape_markdown(std::string_view text);

@@ -15,7 +15,7 @@ inline constexpr std::string_view kOtherSeverityResolved = "other_severity_resol
 /// seconds. The number of updates is therefore logarithmic in the figure.
 bool needs_update(double journaled, double now, Nanoseconds elapsed);
 
-/// Marks `event` as an update. `reason` is "grown", "advice" or "final".
+/// Marks `event` as an update. `reason` is a word such as "grown", "advice" or "final".
 Event as_update(Event event, std::string_view reason);
 
 /// Whether `later`, an event about the same condition, describes it at its worst instead of `worst`.
@@ -31,6 +31,8 @@ class Peak {
 
   /// An update, if one is due. It then counts as journaled.
   std::optional<Event> take_update(SteadyTime now);
+  /// Empty for a problem without a size.
+  const std::optional<Event>& worst() const { return worst_; }
   /// An update for the end of the condition, unless the journal already has its worst state.
   std::optional<Event> final_update() const;
 

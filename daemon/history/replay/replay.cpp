@@ -114,13 +114,14 @@ Result<Outcome> play(const Read& read, WallTime since, std::vector<std::vector<r
 
 Result<Outcome> play_alert(const Read& read, WallTime since, std::string_view alert,
                            const std::vector<rules::RuleGroup>& groups, const rules::GroupSettings& settings,
-                           const Tunings& tunings, std::size_t most_bytes, const std::stop_token& stop) {
+                           const Tunings& tunings, std::size_t most_bytes, const std::stop_token& stop,
+                           const std::function<void(const Round&)>& on_round) {
   const Focus focus(alert, groups);
   if (auto unrecorded = find_unrecorded(focus.groups()); unrecorded.contains(alert))
     return Outcome{.span = Span(), .fired = {{}}, .unrecorded = std::move(unrecorded), .read = {}};
   const auto play_with = [&](const Focus& chosen) {
     auto out = play_within(&chosen, Budget(most_bytes), read, since, {chosen.groups()}, settings, stop,
-                           tunings, {}, {});
+                           tunings, on_round, {});
     if (out) std::erase_if(out->fired.front(), [alert](const Fired& fired) { return fired.alert != alert; });
     return out;
   };

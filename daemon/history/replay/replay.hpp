@@ -50,7 +50,8 @@ Result<Outcome> play(const Read& read, WallTime since, std::vector<std::vector<r
 /// kept. `fired` has one list, of this alert. Further error: too_large, as soon as `most_bytes` may not do.
 Result<Outcome> play_alert(const Read& read, WallTime since, std::string_view alert,
                            const std::vector<rules::RuleGroup>& groups, const rules::GroupSettings& settings,
-                           const Tunings& tunings, std::size_t most_bytes, const std::stop_token& stop = {});
+                           const Tunings& tunings, std::size_t most_bytes, const std::stop_token& stop = {},
+                           const std::function<void(const Round&)>& on_round = {});
 
 /// The daemon evaluated at other instants than a replay: an alert may begin or end so much earlier or later.
 inline constexpr Nanoseconds kSlack = std::chrono::minutes(1);

@@ -126,6 +126,7 @@ void RulePlayer::journal_causes(std::vector<journal::Event> events) {
 void RulePlayer::journal_round(const Round& round, const health::Problems& problems) {
   if (focus_ != nullptr) return;
   auto events = changes_.on_round(round, problems);
+  journal_causes(cause_watch_.settle(round.at, std::bind_front(&journal::Watch::is_healthy, &changes_)));
   if (journaled_.size() < kMaxEvents) std::ranges::move(events, std::back_inserter(journaled_));
 }
 

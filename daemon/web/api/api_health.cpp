@@ -22,9 +22,8 @@
 #include "daemon/web/api/consumer_line.hpp"
 #include "daemon/web/api/json_stream.hpp"
 #include "daemon/web/pages/cluster.hpp"
-#include "daemon/web/pages/disabled_alert.hpp"
 #include "daemon/web/pages/host_names.hpp"
-#include "daemon/web/pages/leading_alert.hpp"
+#include "daemon/web/pages/incident_state.hpp"
 #include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/recent_events.hpp"
 #include "daemon/web/pages/words.hpp"
@@ -44,20 +43,12 @@ struct TargetVerdict {
   bool has_problem() const { return severity > journal::Severity::info; }
   std::string_view state() const { return has_problem() ? name(severity) : is_known ? "healthy" : "unknown"; }
 
-  void add(journal::Severity level, health::Impact harm, std::string text) {
-    if (std::pair(level, harm) <= std::pair(severity, impact)) return;
-    severity = level;
-    impact = harm;
-    summary = std::move(text);
-  }
-  void add(const journal::Event& event) {
-    add(event.severity, impact_of(event), describe(event, /*has_ended=*/false));
-  }
-  void add(const status::Problem& problem) {
-    for (const auto* condition : problem.conditions) add(beginning_of(*condition));
-    for (const auto* alert : problem.alerts)
-      add(alert->severity, health::impact_of(alert->name, alert->severity),
-          alert->summary.empty() ? alert->name : alert->summary);
+  void add(const status::TargetProblems& problems) {
+    const auto& worst = *problems.problems.front();
+    if (worst.severity <= severity) return;
+    severity = worst.severity;
+    impact = worst.impact;
+    summary = worst.kind == journal::Kind::alert ? worst.title : status::describe(worst);
   }
 };
 
@@ -155,26 +146,18 @@ void write_worst_consumers(const Round& round, JsonStream& out) {
   out.key("omitted_consumers").value(all.size() - worst.size());
 }
 
-/// Of the incident's worst alert; empty if that is not firing.
-std::string_view delivery_of_incident(const journal::IncidentRecord& incident, const status::View& view) {
-  if (!incident.alert) return {};
-  const auto& event = *incident.alert;
-  const auto alertname = std::string_view(event.subject).substr(0, event.subject.find(' '));
-  for (const auto& alert : view.alerts.shown) {
-    if (!alert.firing || alert.name != alertname || alert.target != event.target ||
-        alert.severity != event.severity)
-      continue;
-    if (event.target.name.empty() && alert.labels.get("host") != journal::label_of_alert(event, "host"))
-      continue;
-    return alert.suppression == rules::Suppression::none ? alert.delivery
-                                                         : rules::suppression_note(alert.suppression);
-  }
-  return {};
+/// Empty if no alert fires.
+std::string_view delivery_of_incident(const status::IncidentState& state) {
+  if (state.alerts.empty()) return {};
+  const auto& alert = *state.alerts.front();
+  return alert.suppression == rules::Suppression::none ? alert.delivery
+                                                       : rules::suppression_note(alert.suppression);
 }
 
 void write_open_incident(const journal::IncidentRecord& incident, const status::View& view, JsonStream& out) {
+  const auto state = status::state_of(incident, view);
   out.key("id").text(incident.id);
-  out.key("severity").text(name(incident.current_severity()));
+  out.key("severity").text(name(state.severity));
   out.key("headline").text(incident.headline());
   out.key("targets").array([&] {
     for (const auto& target : incident.targets) out.text(target.name);
@@ -187,12 +170,12 @@ void write_open_incident(const journal::IncidentRecord& incident, const status::
   out.key("headline_duration_seconds").value(period.duration(view.wall) / std::chrono::seconds(1));
   out.key("notified").value(incident.alert.has_value());
   out.key("paged").value(incident.has_paged());
-  write_text_or_null(status::disabled_alert_of(incident, view.conditions), out.key("disabled_alert"));
-  write_text_or_null(delivery_of_incident(incident, view), out.key("delivery"));
-  const auto* const alert = status::leading_alert_of(incident, view);
+  write_text_or_null(incident.alert ? "" : state.disabled_alert(), out.key("disabled_alert"));
+  write_text_or_null(delivery_of_incident(state), out.key("delivery"));
+  const auto* const alert = state.leading_alert();
   write_text_or_null(alert != nullptr ? std::string_view(alert->description) : "", out.key("description"));
   write_text_or_null(incident.cause(), out.key("cause"));
-  write_text_or_null(incident.first_step(view.conditions), out.key("first_step"));
+  write_text_or_null(state.first_step(), out.key("first_step"));
   out.key("path").text(status::path_of(incident));
 }
 
@@ -269,9 +252,9 @@ net::ServerReply health_reply(const status::View& view, const std::vector<Target
            }) + '\n');
 }
 
-std::string verdict_json(const Round& round, std::vector<journal::Condition> conditions) {
+std::string verdict_json(const Round& round, journal::ProblemList problems) {
   status::View view;
-  view.conditions = std::move(conditions);
+  view.problems = std::move(problems);
   TargetVerdict verdict{.id = {}, .is_known = true};
   for (const auto& problem : status::problems_by_target(view)) verdict.add(problem);
   return json_object([&](JsonStream& out) {

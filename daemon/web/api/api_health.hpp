@@ -12,8 +12,8 @@ namespace qw::exporting {
 net::ServerReply health_reply(const status::View& view, const std::vector<TargetId>& probed,
                               std::string_view wanted);
 
-/// The `state`, `impact`, `summary` and `blind_spots` of a target with these conditions, for `quorumwatch
+/// The `state`, `impact`, `summary` and `blind_spots` of a target with these problems, for `quorumwatch
 /// once`.
-std::string verdict_json(const Round& round, std::vector<journal::Condition> conditions);
+std::string verdict_json(const Round& round, journal::ProblemList problems);
 
 }  // namespace qw::exporting

@@ -102,4 +102,16 @@ Task<net::ServerReply> incident_reply(const journal::Journal& journal, async::Wo
   co_return html ? page_reply(code, std::move(*html)) : timeout_reply(html.error());
 }
 
+Task<net::ServerReply> report_reply(const journal::Journal& journal, async::WorkerPool& pool, std::string id,
+                                    WallTime now) {
+  auto found = co_await journal.incidents(id);
+  if (!found.wanted) co_return net::text_reply(404, "this daemon's journal does not have the incident\n");
+  auto writing = async::run(&pool, [now, incident = std::move(*found.wanted), warning = found.warning] {
+    return (warning.empty() ? "" : journal::escape_markdown(warning) + "\n\n") +
+           journal::write_report(incident, now);
+  });
+  auto text = co_await std::move(writing);
+  co_return text ? net::text_reply(200, std::move(*text)) : timeout_reply(text.error());
+}
+
 }  // namespace qw::exporting

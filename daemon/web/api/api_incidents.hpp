@@ -19,4 +19,8 @@ Task<net::ServerReply> incidents_reply(const journal::Journal& journal, async::W
 Task<net::ServerReply> incident_reply(const journal::Journal& journal, async::WorkerPool& pool,
                                       std::string id, status::View view);
 
+/// /incident/ID?report=1: the Markdown of `quorumwatch report`, for one incident.
+Task<net::ServerReply> report_reply(const journal::Journal& journal, async::WorkerPool& pool, std::string id,
+                                    WallTime now);
+
 }  // namespace qw::exporting

@@ -30,18 +30,22 @@ std::string silence_url(std::string_view alertmanager, const AlertView& alert) {
 
 }  // namespace
 
-void write_alert_actions(Html& html, const AlertView& alert, const View& view) {
-  write_alert_line(html, alert, /*alone=*/false, view.wall);
-  if (!view.delivery_note.empty()) html.leaf("p", {{"class", "notice"}}, view.delivery_note);
+void write_incident_actions(Html& html, const journal::IncidentRecord& incident, const AlertView* alert,
+                            const View& view) {
+  if (alert != nullptr) {
+    write_alert_line(html, *alert, view.wall);
+    if (!view.delivery_note.empty()) html.leaf("p", {{"class", "notice"}}, view.delivery_note);
+  }
   const auto list = html.in("ul", {{"class", "links actions"}});
   const auto add = [&html](std::string_view url, std::string_view text) {
     if (!is_web_link(url)) return;
     const auto item = html.in("li");
     html.leaf("a", {{"href", url}, {"rel", "noreferrer"}}, text);
   };
-  add(alert.runbook_url, "Open the runbook");
-  if (!view.alertmanager_url.empty() && alert.suppression == rules::Suppression::none)
-    add(silence_url(view.alertmanager_url, alert), "Silence this alert");
+  if (alert != nullptr) add(alert->runbook_url, "Open the runbook");
+  if (alert != nullptr && !view.alertmanager_url.empty() && alert->suppression == rules::Suppression::none)
+    add(silence_url(view.alertmanager_url, *alert), "Silence this alert");
+  add(path_of(incident) + "?report=1", "Open the report");
 }
 
 }  // namespace qw::status

@@ -4,7 +4,9 @@
 
 namespace qw::status {
 
-/// Whether a firing alert is silenced or delivered, and the links to its runbook and to a silence.
-void write_alert_actions(Html& html, const AlertView& alert, const View& view);
+/// Whether the incident's firing alert is silenced or delivered, and the links to its runbook, to a silence
+/// and to the report. `alert` may be null.
+void write_incident_actions(Html& html, const journal::IncidentRecord& incident, const AlertView* alert,
+                            const View& view);
 
 }  // namespace qw::status

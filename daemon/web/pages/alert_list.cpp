@@ -2,6 +2,7 @@
 
 #include "daemon/alerting/health/alerts.hpp"
 #include "daemon/alerting/rules/links.hpp"
+#include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/sections.hpp"
 #include "daemon/web/pages/words.hpp"
@@ -51,17 +52,17 @@ void write_name_cell(Html& html, std::string_view name, journal::Severity severi
   write_target(html, target);
 }
 
-void write_unsent(Html& html, const UnsentAlert& alert, WallTime now) {
+void write_unsent(Html& html, const ListedProblem& problem, WallTime now) {
   const auto line = html.in("tr");
-  write_name_cell(html, alert.name, alert.severity, alert.target);
+  write_name_cell(html, problem.alert, problem.alert_severity, problem.target);
   {
     const auto cell = html.in("td", {{"data-n", "state"}});
-    html.text(sentence(alert.reason));
+    html.text(sentence(problem.why_unsent));
     const auto since = html.in("p", {{"class", "soft"}});
     html.text("observed since ");
-    write_time(html, alert.since, now);
+    write_time(html, problem.since, now);
   }
-  html.leaf("td", {{"data-n", "details"}}, sentence(alert.text));
+  html.leaf("td", {{"data-n", "details"}}, describe(problem));
 }
 
 void write_alert(Html& html, const AlertView& alert, WallTime now) {
@@ -84,15 +85,15 @@ void write_alert(Html& html, const AlertView& alert, WallTime now) {
 
 void write_alerts(const View& view, bool may_fold, RowList::Limits limits, Html& html) {
   const auto& alerts = view.alerts;
-  const bool is_empty = alerts.shown.empty() && alerts.all_unsent == 0;
+  const auto unsent = unsent_problems(view);
+  const bool is_empty = alerts.shown.empty() && unsent.empty();
   if (is_empty && alerts.any_rules)
     return write_healthy_section(html, "alerts", "Alerts", "No alerts are pending or firing.");
   const auto line =
       is_empty ? "No alerting rules are loaded."
-               : fmt::format(
-                     "{} firing, {} pending{}{}.", alerts.firing, alerts.pending,
-                     alerts.unknown == 0 ? "" : fmt::format(", {} of them unknown", alerts.unknown),
-                     alerts.all_unsent == 0 ? "" : fmt::format(", {} waiting or folded", alerts.all_unsent));
+               : fmt::format("{} firing, {} pending{}{}.", alerts.firing, alerts.pending,
+                             alerts.unknown == 0 ? "" : fmt::format(", {} of them unknown", alerts.unknown),
+                             unsent.empty() ? "" : fmt::format(", {} waiting or folded", unsent.size()));
   const bool folds = may_fold && !is_empty;
   const auto section = begin_folded(html, "alerts", "Alerts", folds ? line : "",
                                     alerts.firing > 0 ? LineStyle::problem : LineStyle::neutral);
@@ -105,23 +106,22 @@ void write_alerts(const View& view, bool may_fold, RowList::Limits limits, Html&
     write_table(html, layout, alerts.shown,
                 [&](Html& row, const auto& alert) { write_alert(row, alert, view.wall); });
   }
-  if (alerts.unsent.empty()) return;
+  if (unsent.empty()) return;
   // The reasons count seconds, and the overview is sent to every viewer whenever it changes.
   if (may_fold) {
     const auto more = html.in("p", {{"class", "more"}});
     return html.leaf("a", {{"href", "/alerts"}}, "Show the waiting and folded alerts");
   }
   html.leaf("h3", "Waiting or folded");
-  write_unsent_alerts(html, alerts.unsent, alerts.all_unsent, view.wall);
+  write_unsent_alerts(html, unsent, view.wall);
 }
 
 }  // namespace
 
-void write_unsent_alerts(Html& html, const std::vector<UnsentAlert>& alerts, std::size_t total,
-                         WallTime now) {
-  const TableLayout layout{
-      .columns = {"alert", "state", "details"}, .limits = kAllRows, .more = " alerts", .total = total};
-  write_table(html, layout, alerts, [now](Html& row, const auto& alert) { write_unsent(row, alert, now); });
+void write_unsent_alerts(Html& html, const Listed& problems, WallTime now) {
+  const TableLayout layout{.columns = {"alert", "state", "details"}, .limits = kAllRows, .more = " alerts"};
+  write_table(html, layout, problems,
+              [now](Html& row, const auto* problem) { write_unsent(row, *problem, now); });
 }
 
 void write_alert_list(const View& view, Html& html) {

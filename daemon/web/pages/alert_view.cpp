@@ -1,11 +1,13 @@
 #include "daemon/web/pages/alert_view.hpp"
+#include "daemon/alerting/health/policy.hpp"
+#include "daemon/alerting/health/worsening.hpp"
+#include "daemon/history/changes/problem_list.hpp"
+#include "daemon/history/journal/alert_watch.hpp"
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <tuple>
-
-#include "daemon/alerting/health/explanation.hpp"
-#include "daemon/alerting/health/verdict.hpp"
 
 namespace qw::status {
 namespace {
@@ -16,7 +18,7 @@ using rules::AlertState;
 
 /// As the shipped rules name it; an alert without one may be anything.
 Severity severity_of(const Labels& labels) {
-  return journal::severity(labels.get("severity")).value_or(Severity::warning);
+  return health::severity_of_label(labels.get("severity"));
 }
 
 /// Or says nothing to whoever looks at this daemon's own page: whom it would be scraped as.
@@ -35,6 +37,7 @@ AlertView copy(const ActiveAlert& alert, Nanoseconds offset) {
   for (const auto& [name, value] : alert.labels) {
     if (!is_shown_elsewhere(name)) out.labels.set(name, value);
   }
+  out.id = journal::symptom_hash(out.target, "firing", journal::alert_subject(alert.labels));
   out.value = alert.value;
   const auto since = out.firing ? alert.fired_at.value_or(alert.active_at) : alert.active_at;
   out.since = wall(since);
@@ -52,35 +55,6 @@ AlertView copy(const ActiveAlert& alert, Nanoseconds offset) {
 auto rank(const ActiveAlert* alert) {
   return std::tuple(alert->state != AlertState::firing, -static_cast<int>(severity_of(alert->labels)),
                     alert->active_at);
-}
-
-void add_unsent(const rules::RuleEngine& engine, std::string_view name, std::size_t most, AlertViews& into) {
-  const auto state = engine.verdict().state();
-  std::vector<const health::Problem*> found;
-  for (const auto& episodes : state) {
-    for (const auto& [key, episode] : *episodes) {
-      for (const auto& problem : episode.problems) {
-        const auto alert = problem.code->alert;
-        if (problem.is_firing() || problem.state != health::State::failing) continue;
-        if ((name.empty() || alert == name) && std::ranges::binary_search(into.built_in, alert))
-          found.push_back(&problem);
-      }
-    }
-  }
-  into.all_unsent = found.size();
-  const auto end = found.begin() + static_cast<std::ptrdiff_t>(std::min(most, found.size()));
-  std::ranges::partial_sort(found, end, {}, [](const health::Problem* problem) {
-    return std::pair(-static_cast<int>(problem->severity), problem->since);
-  });
-  for (const auto* problem : std::span(found.begin(), end)) {
-    into.unsent.push_back({.name = problem->code->alert,
-                           .severity = problem->severity,
-                           .target = problem->target,
-                           .team = std::string(problem->labels.get("team")),
-                           .since = problem->since,
-                           .text = problem->text,
-                           .reason = health::describe_stage(*problem)});
-  }
 }
 
 }  // namespace
@@ -105,10 +79,11 @@ AlertViews alerts_of(const rules::RuleEngine& engine, Nanoseconds offset, std::s
       }
     }
   }
-  const auto shown = std::min(most, active.size());
-  std::ranges::partial_sort(active, active.begin() + static_cast<std::ptrdiff_t>(shown), {}, rank);
-  out.shown.reserve(shown);
-  for (std::size_t i = 0; i < shown; ++i) {
+  std::ranges::sort(active, {}, rank);
+  std::set<std::pair<std::string_view, std::string_view>> targets;
+  for (std::size_t i = 0; i < active.size(); ++i) {
+    // The state of a target must not depend on how many alerts the others have.
+    if (!targets.emplace(active[i]->system, active[i]->target).second && i >= most) continue;
     out.shown.push_back(copy(*active[i], offset));
     const auto sent = rules::labels_to_send(*active[i]).back();
     out.shown.back().worsened = sent.get(health::kWorsenedLabel);
@@ -117,7 +92,6 @@ AlertViews alerts_of(const rules::RuleEngine& engine, Nanoseconds offset, std::s
   }
   std::ranges::sort(out.built_in);
   out.built_in.erase(std::ranges::unique(out.built_in).begin(), out.built_in.end());
-  add_unsent(engine, name, most, out);
   return out;
 }
 

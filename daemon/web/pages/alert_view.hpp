@@ -30,16 +30,7 @@ struct AlertView {
   std::string_view delivery = {};  ///< a literal; empty unless this daemon fires the alert
   std::string sides = {};          ///< of a split brain, one on each line
   std::string worsened = {};       ///< the label of its latest page
-};
-
-/// A problem of the verdict whose alert does not fire, because it is waiting or folded.
-struct UnsentAlert {
-  std::string_view name;  ///< a literal
-  journal::Severity severity = journal::Severity::warning;
-  TargetId target;
-  std::string team;
-  WallTime since;
-  std::string text, reason;
+  std::uint64_t id = 0;            ///< as journal::symptom_hash() of its event
 };
 
 /// Takes the labels that the rule gave an alert.
@@ -51,13 +42,11 @@ struct AlertViews {
   std::vector<AlertView> shown;                      ///< firing ones first, then by severity, then the oldest
   std::size_t firing = 0, pending = 0, unknown = 0;  ///< of all, those that are not shown too
   bool any_rules = false;                            ///< false: there is nothing that could fire
-  std::vector<UnsentAlert> unsent = {};              ///< by severity, then the oldest
-  std::size_t all_unsent = 0;
-  std::vector<std::string_view> built_in = {};  ///< the names of the loaded ones; literals
+  std::vector<std::string_view> built_in = {};       ///< the names of the loaded ones; literals
 };
 
-/// Copies at most `most` of the engine's alerts. `offset` is what makes wall time of its time line; `name`:
-/// of the alerts that are wanted, empty for all.
+/// Copies the `most` worst of the engine's alerts, and the worst of each further target. `offset` is what
+/// makes wall time of its time line; `name`: of the alerts that are wanted, empty for all.
 AlertViews alerts_of(const rules::RuleEngine& engine, Nanoseconds offset, std::string_view name = "",
                      const rules::SuppressionOf& suppression = nullptr, std::size_t most = kMostAlertViews,
                      const DeliveryOf& delivery = nullptr);

@@ -7,6 +7,7 @@
 #include "daemon/core/base/rfc3339.hpp"
 #include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/plot_rows.hpp"
+#include "daemon/web/pages/recent_events.hpp"
 #include "daemon/web/pages/sections.hpp"
 #include "daemon/web/pages/words.hpp"
 
@@ -95,7 +96,11 @@ void write_leaders(Html& html, const View& view, const TimeAxis& axis) {
                      .slots = slots,
                      .target = &target,
                      .interest = interest,
-                     .tuning = find_tuning(view, id)});
+                     .tuning = find_tuning(view, id),
+                     .elections = static_cast<std::size_t>(count_elections(
+                         view, id,
+                         view.wall - std::min<Nanoseconds>(view.now - view.history->began,
+                                                           History::kSlot * History::kSlots)))});
   }
   if (plots.empty()) return;
   condense(plots, kMaxStrips, "cluster", [](History::Leader leader, History::Leader other) {
@@ -183,7 +188,7 @@ void write_history(const View& view, Html& html) {
   html.text("Each plot shows the worst value of every 15 seconds, and a gap means no data.");
   if (history.end - history.began < History::kSlot * History::kSlots) {
     html.text(" The daemon started at ");
-    write_time_of_day(html, view.wall - (view.now - history.began));
+    write_time_of_day(html, view.wall - (view.now - view.history->began));
     html.text(".");
   }
   if (history.truncated)

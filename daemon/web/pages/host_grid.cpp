@@ -126,7 +126,7 @@ void write_columns(Html& html, const Grid& grid, const View& view) {
   html.leaf("td", "");
   for (const auto& target : grid.columns) {
     const auto cell = html.in("th", {{"scope", "col"}});
-    const auto problem = std::ranges::find(problems, target, &Problem::target);
+    const auto problem = std::ranges::find(problems, target, &TargetProblems::target);
     if (problem != problems.end()) write_severity(html, problem->severity);
     write_target(html, target);
   }

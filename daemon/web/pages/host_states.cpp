@@ -10,11 +10,11 @@
 #include "daemon/core/model/tuning.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
+#include "daemon/web/pages/incident_state.hpp"
 
 namespace qw::status {
 namespace {
 
-using journal::Condition;
 using journal::Severity;
 
 using HostMap = std::map<std::string_view, HostState>;
@@ -70,14 +70,17 @@ HostCell* find_cell(const CellsByMember& cells, std::string_view subject) {
 
 constexpr std::string_view kPrefixOfAlerts = "Quorumwatch";
 
-void add_condition(const Condition& condition, const CellsByMember& cells) {
-  const auto title = title_of(beginning_of(condition));
-  if (is_split(condition.kind, condition.what) && condition.subject.empty()) {
+void add_problem(const ListedProblem& problem, const CellsByMember& cells) {
+  const bool is_alert = problem.kind == journal::Kind::alert;
+  const auto title =
+      is_alert ? problem.alert.substr(health::is_built_in(problem.alert) ? kPrefixOfAlerts.size() : 0)
+               : title_of(problem);
+  if (is_split(problem.kind, problem.what) && problem.subject.empty()) {
     for (const auto& [member, cell] : cells) {
-      if (cell->leader) worsen(cell->state, condition.severity, title);
+      if (cell->leader) worsen(cell->state, problem.severity, title);
     }
-  } else if (auto* cell = find_cell(cells, condition.subject)) {
-    worsen(cell->state, condition.severity, title);
+  } else if (auto* cell = find_cell(cells, is_alert ? problem.labels.get("member") : problem.subject)) {
+    worsen(cell->state, problem.severity, title);
   }
 }
 
@@ -134,24 +137,13 @@ std::vector<HostState> host_states(const View& view) {
   std::map<TargetId, CellsByMember> targets;
   for (const auto& round : view.snapshot->rounds)
     targets[round->target] = add_members(*round, *view.machines, hosts);
-  for (const auto& condition : view.conditions) {
-    const auto target = targets.find(condition.target);
-    if (target != targets.end() && condition.severity != Severity::info)
-      add_condition(condition, target->second);
-  }
-  for (const auto& alert : view.alerts.shown) {
-    const auto target = targets.find(alert.target);
-    // The verdict's alerts have conditions.
-    if (target == targets.end() || !alert.firing || alert.severity == Severity::info ||
-        std::ranges::count(health::codes(), alert.name, &health::Code::alert) > 0)
-      continue;
-    if (auto* cell = find_cell(target->second, std::string(alert.labels.get("member"))))
-      worsen(cell->state, alert.severity,
-             alert.name.substr(health::is_built_in(alert.name) ? kPrefixOfAlerts.size() : 0));
+  for (const auto& problem : view.problems) {
+    const auto target = targets.find(problem->target);
+    if (target != targets.end() && problem->severity != Severity::info) add_problem(*problem, target->second);
   }
   for (const auto& cause : view.causes) {
     const auto* incident = journal::incident_of(*view.incidents, cause);
-    const auto severity = incident == nullptr ? Severity::warning : incident->current_severity();
+    const auto severity = incident == nullptr ? Severity::warning : state_of(*incident, view).severity;
     for (const auto* host : {&cause.host, &cause.peer})
       add_cause(cause, severity, view.machines->name_of(*host), hosts);
     for (const auto& host : cause.hosts) add_cause(cause, severity, view.machines->name_of(host), hosts);

@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <map>
 #include <ranges>
+#include <set>
 #include <tuple>
 
 #include "daemon/core/base/text.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/web/pages/host_names.hpp"
-#include "daemon/web/pages/leading_alert.hpp"
 #include "daemon/web/pages/problem_lines.hpp"
 #include "daemon/web/pages/row_list.hpp"
 #include "daemon/web/pages/words.hpp"
@@ -26,147 +26,62 @@ constexpr RowList::Limits kIncidentCards{.rows = 6, .bytes = 24'000};
 constexpr std::size_t kFoldedBytes = 12'000;
 constexpr std::size_t kMaxEvidence = 4, kMaxCardTargets = 6;
 
-struct IncidentCard {
-  const journal::IncidentRecord* incident = nullptr;
-  Severity severity = Severity::warning;
-  std::vector<const Fault*> faults = {};
-  std::vector<const Problem*> problems = {};  ///< the most severe first, and damage before symptoms
-};
-
-/// The target that the incident's first step is about. The card's sentence must be about the same one.
-TargetId target_of_step(const journal::IncidentRecord* incident, const View& view) {
-  if (incident == nullptr || incident->ongoing.empty()) return {};
-  const auto step = incident->first_step(view.conditions);
-  for (const auto& event : incident->ongoing) {
-    if (!step.empty() && evidence_named(event, "first_step") == step) return event.target;
-  }
-  return incident->ongoing.front().target;
-}
-
-bool has_split_brain(const IncidentCard& card) {
-  return std::ranges::any_of(card.problems, [&card](const Problem* problem) {
-    return std::ranges::any_of(problem->conditions, [&card](const journal::Condition* condition) {
-      return condition->severity == card.severity && journal::is_split(condition->kind, condition->what);
-    });
-  });
-}
-
-std::vector<IncidentCard> find_cards(const View& view, const Problems& found) {
-  std::vector<IncidentCard> cards;
-  std::map<const journal::IncidentRecord*, std::size_t> places;
-  const auto card_of = [&](const journal::IncidentRecord* incident, Severity severity) -> IncidentCard& {
-    const auto place =
-        incident == nullptr ? cards.size() : places.try_emplace(incident, cards.size()).first->second;
-    if (place == cards.size()) cards.push_back({.incident = incident});
-    cards[place].severity = std::max(cards[place].severity, severity);
-    return cards[place];
-  };
-  for (const auto& fault : found.faults) card_of(fault.incident, fault.severity).faults.push_back(&fault);
-  for (const auto& problem : found.unexplained)
-    card_of(problem.incident, problem.severity).problems.push_back(&problem);
-  for (const auto& incident : *view.incidents) card_of(&incident, incident.current_severity());
-
-  for (auto& card : cards) {
-    for (const auto* fault : card.faults) {
-      for (const auto& symptom : fault->symptoms) card.problems.push_back(&symptom);
-    }
-    const auto first = target_of_step(card.incident, view);
-    std::ranges::stable_sort(card.problems, {}, [&first](const Problem* problem) {
-      const bool has_damage =
-          std::ranges::any_of(problem->conditions, [](const auto* one) { return is_damage(*one); });
-      return std::tuple(-static_cast<int>(problem->severity), !has_damage, problem->target != first);
-    });
-  }
-  // A phone's first screen has room for one card, and a split brain loses more data with every write.
-  std::ranges::stable_sort(cards, {}, [](const IncidentCard& card) {
-    return std::pair(-static_cast<int>(card.severity), !has_split_brain(card));
-  });
-  return cards;
-}
-
-/// The alert that gives a problem its severity, if no condition does.
-const AlertView* leading_alert(const Problem& problem) {
-  const auto found = std::ranges::find_if(problem.alerts, [&problem](const AlertView* alert) {
-    return alert->severity == problem.severity && says_more(*alert, problem);
-  });
-  return found == problem.alerts.end() ? nullptr : *found;
-}
-
-void write_problem_subject(Html& html, const Problem& problem) {
+void write_problem_subject(Html& html, const TargetProblems& problem) {
   if (!problem.target.name.empty()) return write_target(html, problem.target);
   html.leaf("strong", problem.host.empty() ? "quorumwatch itself" : "host " + problem.host);
 }
 
 void write_card_title(Html& html, const IncidentCard& card, std::string_view headline) {
-  const auto title = !card.faults.empty()       ? card.faults.front()->cause->summary
-                     : card.incident != nullptr ? card.incident->headline()
-                                                : "";
+  const auto title = card.title();
   if (title == headline) return;
   const auto heading = html.in("h3");
-  write_severity(html, card.severity);
+  write_severity(html, card.state.severity);
   html.text(" " + title);
-  if (title.empty() && !card.problems.empty()) write_problem_subject(html, *card.problems.front());
+  if (title.empty()) write_problem_subject(html, group_by_target(card.state.problems).front());
 }
 
 std::string card_sentence(const IncidentCard& card, const View& view) {
   // The alert of a cause would repeat the title.
-  if (const auto* alert = card.incident != nullptr ? leading_alert_of(*card.incident, view) : nullptr;
-      alert != nullptr && !alert->target.name.empty())
-    return alert->description;
-  if (card.problems.empty()) {
-    if (!card.faults.empty()) {
-      const auto& evidence = card.faults.front()->cause->evidence;
-      return evidence.empty() ? "" : sentence(evidence.front());
-    }
-    if (card.incident == nullptr) return "";
-    const auto& ongoing = card.incident->ongoing;
-    if (ongoing.empty()) return card.incident->summary();
-    return with_host_names(find_tuning(view, ongoing.front().target),
-                           describe(ongoing.front(), /*has_ended=*/false));
+  const auto worst = std::ranges::find_if(card.state.problems, [&card](const ListedProblem* problem) {
+    return card.causes.empty() || !problem->target.name.empty();
+  });
+  if (worst == card.state.problems.end()) {
+    if (card.causes.empty()) return card.incident->summary();
+    const auto& evidence = card.causes.front()->evidence;
+    return evidence.empty() ? "" : sentence(evidence.front());
   }
-  const auto& problem = *card.problems.front();
-  if (const auto* alert = leading_alert(problem))
-    return !alert->description.empty() ? alert->description
-           : alert->summary.empty()    ? alert->name
-                                       : alert->summary;
-  const auto text = describe_condition(*problem.conditions.front(), view);
-  // The title of a cause does not name the target.
-  return card.faults.empty() ? text
-                             : fmt::format("{} {}: {}", problem.target.system, problem.target.name, text);
+  const auto& problem = **worst;
+  if (const auto* alert = card.state.leading_alert(); alert != nullptr && !alert->target.name.empty() &&
+                                                      !alert->description.empty() && !problem.recovered_since)
+    return alert->description;
+  auto text = describe_with_hosts(problem, view);
+  if (!card.is_titled_by_cause() || problem.kind == journal::Kind::alert) return text;
+  return fmt::format("{} {}: {}", problem.target.system, problem.target.name, text);
 }
 
 void write_card_sentence(Html& html, const IncidentCard& card, const View& view) {
   auto text = card_sentence(card, view);
   text.resize(std::min(text.find(". "), text.size()));
   if (!text.empty()) html.leaf("p", {{"class", "what lead"}}, text.ends_with('.') ? text : text + ".");
-  for (const auto* other : card.faults | std::views::drop(1) | std::views::take(kMaxEvidence))
-    html.leaf("p", {{"class", "what"}}, other->cause->summary);
-}
-
-std::string_view first_step_of(const IncidentCard& card, const View& view) {
-  if (card.incident != nullptr) return card.incident->first_step(view.conditions);
-  if (card.problems.empty()) return {};
-  const auto& problem = *card.problems.front();
-  if (const auto* alert = leading_alert(problem)) return alert->first_step;
-  for (const auto& [fact, value] : problem.conditions.front()->evidence) {
-    if (fact == "first_step") return value;
-  }
-  return {};
+  for (const auto* cause :
+       card.causes | std::views::drop(card.is_titled_by_cause() ? 1 : 0) | std::views::take(kMaxEvidence))
+    html.leaf("p", {{"class", "what"}}, cause->summary);
 }
 
 std::vector<TargetId> targets_of(const IncidentCard& card) {
   if (card.incident != nullptr) return card.incident->targets;
   std::vector<TargetId> out;
-  for (const auto* fault : card.faults) {
-    for (const auto& affected : fault->cause->affected) out.push_back(affected.target);
+  for (const auto* cause : card.causes) {
+    for (const auto& affected : cause->affected) out.push_back(affected.target);
   }
   return out;
 }
 
 WallTime start_of(const IncidentCard& card) {
-  if (card.faults.empty())
-    return card.incident != nullptr ? card.incident->headline_period.since : card.problems.front()->newest;
-  const auto since = card.faults.front()->cause->since;
+  if (!card.is_titled_by_cause())
+    return card.incident != nullptr ? card.incident->headline_period.since
+                                    : card.state.problems.front()->since;
+  const auto since = card.causes.front()->since;
   return card.incident != nullptr ? std::max(card.incident->since, since) : since;
 }
 
@@ -185,64 +100,87 @@ void write_card_links(Html& html, const IncidentCard& card, const View& view) {
   write_incident_link(html, card.incident, view);
 }
 
-/// Returns the number of lines, including those that do not fit.
-std::size_t add_problem_lines(RowList& lines, const Problem& problem, const View& view) {
-  const auto alerts = by_name(problem.alerts);
-  const auto add_alerts = [&](bool alone) {
-    for (const auto& same : alerts) {
-      if (says_more(*same.newest, problem) == alone)
-        lines.add([&](Html& row) { write_alert_line(row, *same.newest, alone, view.wall, same.count - 1); });
-    }
-  };
-  lines.add([&problem](Html& row) {
-    const auto heading = row.in("h4");
-    write_problem_subject(row, problem);
-  });
-  // The alert that gives the problem its severity must not follow lesser conditions.
-  add_alerts(true);
-  for (const auto* condition : problem.conditions)
-    lines.add([&](Html& row) { write_condition(row, *condition, view); });
-  add_alerts(false);
-  return 1 + alerts.size() + problem.conditions.size();
-}
-
 /// The script keeps an element open across updates by its ID.
 std::string id_of_card(const IncidentCard& card) {
   if (card.incident != nullptr) return card.incident->id;
-  if (!card.faults.empty()) {
-    const auto& cause = *card.faults.front()->cause;
+  if (!card.causes.empty()) {
+    const auto& cause = *card.causes.front();
     return fmt::format("{} {} {} {}", causes::name(cause.kind), cause.host, cause.peer, cause.member);
   }
-  const auto& problem = *card.problems.front();
-  return fmt::format("{} {} {}", problem.target.system, problem.target.name, problem.host);
+  const auto& problem = *card.state.problems.front();
+  return fmt::format("{} {} {}", problem.target.system, problem.target.name, problem.labels.get("host"));
 }
 
 void write_folded_lines(Html& html, const IncidentCard& card, std::size_t bytes, const View& view) {
-  if (card.faults.empty() && card.problems.empty()) return;
+  if (card.causes.empty() && card.state.problems.empty()) return;
   const auto details = html.in("details", {{"id", fmt::format("card-{:x}", stable_hash(id_of_card(card)))}});
-  html.leaf("summary", card.faults.empty() ? "Problems and alerts" : "Evidence, problems and alerts");
+  html.leaf("summary", card.causes.empty() ? "Problems and alerts" : "Evidence, problems and alerts");
   RowList lines(html, {.rows = 40, .bytes = bytes});
   std::size_t total = 0;
-  for (const auto* fault : card.faults) {
-    for (const auto& evidence : fault->cause->evidence | std::views::take(kMaxEvidence)) {
-      ++total;
-      lines.add([&evidence](Html& row) { row.leaf("p", {{"class", "what"}}, sentence(evidence) + "."); });
-    }
-    for (const auto& same : by_name(fault->alerts)) {
-      ++total;
-      lines.add([&](Html& row) {
-        write_alert_line(row, *same.newest, /*alone=*/false, view.wall, same.count - 1);
-      });
-    }
+  const auto add = [&](const auto& write) {
+    ++total;
+    lines.add(write);
+  };
+  for (const auto* cause : card.causes) {
+    for (const auto& evidence : cause->evidence | std::views::take(kMaxEvidence))
+      add([&evidence](Html& row) { row.leaf("p", {{"class", "what"}}, sentence(evidence) + "."); });
   }
-  for (const auto* problem : card.problems) total += add_problem_lines(lines, *problem, view);
+  for (const auto& same : by_name(card.state.alerts))
+    add([&](Html& row) { write_alert_line(row, *same.newest, view.wall, same.count - 1); });
+  for (const auto& of_target : group_by_target(card.state.problems)) {
+    if (!card.causes.empty() && of_target.target.name.empty()) continue;
+    add([&of_target](Html& row) {
+      const auto heading = row.in("h4");
+      write_problem_subject(row, of_target);
+    });
+    for (const auto* problem : of_target.problems)
+      add([&](Html& row) { write_problem(row, *problem, view); });
+  }
   lines.finish(html, total, " lines");
 }
 
 }  // namespace
 
-void write_incident_cards(const View& view, const Problems& problems, std::string_view headline, Html& html) {
-  const auto cards = find_cards(view, problems);
+bool IncidentCard::has_split_brain() const {
+  return !state.problems.empty() && state.problems.front()->kind == journal::Kind::split_brain;
+}
+
+std::string IncidentCard::title() const {
+  if (is_titled_by_cause()) return causes.front()->summary;
+  return incident != nullptr ? incident->headline() : "";
+}
+
+std::vector<IncidentCard> find_cards(const View& view) {
+  std::vector<IncidentCard> cards;
+  std::set<const ListedProblem*> on_cards;
+  for (const auto& incident : *view.incidents) {
+    cards.push_back({.incident = &incident, .state = state_of(incident, view)});
+    on_cards.insert_range(cards.back().state.problems);
+  }
+  for (const auto& cause : view.causes) {
+    const auto* incident = journal::incident_of(*view.incidents, cause);
+    auto& card = incident != nullptr ? cards.at(static_cast<std::size_t>(incident - view.incidents->data()))
+                                     : cards.emplace_back();
+    card.causes.push_back(&cause);
+  }
+  Listed others;
+  for (const auto& problem : view.problems) {
+    if (problem->severity > Severity::info && !on_cards.contains(problem.get()))
+      others.push_back(problem.get());
+  }
+  for (const auto& of_target : group_by_target(std::move(others)))
+    cards.push_back({.state = state_of(of_target, view)});
+  // A phone's first screen has room for one card, and a split brain loses more data with every write.
+  std::ranges::stable_sort(cards, {}, [](const IncidentCard& card) {
+    const auto& problems = card.state.problems;
+    return std::tuple(-static_cast<int>(card.state.severity), !card.has_split_brain(), card.causes.empty(),
+                      problems.empty() ? Nanoseconds() : -problems.front()->since.time_since_epoch());
+  });
+  return cards;
+}
+
+void write_incident_cards(const View& view, const std::vector<IncidentCard>& cards, std::string_view headline,
+                          Html& html) {
   if (cards.empty()) return;
   const auto bytes = kFoldedBytes / std::min(cards.size(), kIncidentCards.rows);
   RowList rows(html, kIncidentCards);
@@ -250,11 +188,11 @@ void write_incident_cards(const View& view, const Problems& problems, std::strin
     const auto list = html.in("ul", {{"class", "cards"}});
     for (const auto& card : cards) {
       const bool fits = rows.add([&](Html& row) {
-        const auto item = row.in("li", {{"class", fmt::format("card {}{}", journal::name(card.severity),
-                                                              card.faults.empty() ? "" : " cause")}});
+        const auto item = row.in("li", {{"class", fmt::format("card {}{}", journal::name(card.state.severity),
+                                                              card.causes.empty() ? "" : " cause")}});
         write_card_title(row, card, headline);
         write_card_sentence(row, card, view);
-        write_first_step(row, first_step_of(card, view));
+        write_first_step(row, card.state.first_step());
         write_card_links(row, card, view);
         write_folded_lines(row, card, bytes, view);
       });

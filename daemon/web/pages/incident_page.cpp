@@ -15,9 +15,8 @@
 #include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/history/week/history.hpp"
 #include "daemon/web/pages/alert_actions.hpp"
-#include "daemon/web/pages/disabled_alert.hpp"
 #include "daemon/web/pages/host_names.hpp"
-#include "daemon/web/pages/leading_alert.hpp"
+#include "daemon/web/pages/incident_state.hpp"
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/pages/problem_lines.hpp"
 #include "daemon/web/pages/row_list.hpp"
@@ -75,7 +74,8 @@ void write_incident_sides(Html& html, const IncidentRecord& record, const View& 
 
 void write_diagnosis(Html& html, const IncidentRecord& record, const View& view) {
   const auto now = view.wall;
-  const auto state = record.ended ? "ended" : journal::name(record.current_severity());
+  const auto current = state_of(record, view);
+  const auto state = record.ended ? "ended" : journal::name(current.severity);
   const auto section =
       html.in("section", {{"id", "wrong"}, {"class", state}, {"aria-labelledby", "wrong-title"}});
   html.leaf("h2", {{"id", "wrong-title"}}, record.headline());
@@ -84,23 +84,23 @@ void write_diagnosis(Html& html, const IncidentRecord& record, const View& view)
     write_severity(html, record.severity());
     html.text(" Began ");
     write_period(html, record.headline_period, now);
-    html.text(fmt::format(". The incident {}.", describe_notification(record, view.conditions)));
+    html.text(fmt::format(". The incident {}.", describe_notification(record, view)));
     if (record.episodes > 1) html.text(" " + count(record.episodes, "episode") + ".");
   }
   write_whole_period(html, record, now);
-  const auto* const alert = leading_alert_of(record, view);
-  if (alert != nullptr && alert->severity >= record.worst.severity && !alert->target.name.empty()) {
+  const auto* const alert = current.leading_alert();
+  if (alert != nullptr && alert->severity >= record.worst.severity && !alert->target.name.empty() &&
+      !alert->description.empty()) {
     const auto line = html.in("p");
     write_with_code(html, alert->description);
   } else if (record.worst.kind != journal::Kind::cause) {
     html.leaf("p", with_host_names(find_tuning(view, record.worst.target), record.summary()));
   }
-  write_first_step(html, record.first_step(view.conditions));
-  if (alert != nullptr) write_alert_actions(html, *alert, view);
+  write_first_step(html, current.first_step());
+  write_incident_actions(html, record, alert, view);
   write_incident_sides(html, record, view);
-  if (!record.ongoing.empty() && record.ongoing.front().severity < record.worst.severity)
-    html.leaf("p", {{"class", "behind"}},
-              "Still ongoing: " + describe(record.ongoing.front(), /*has_ended=*/false));
+  if (!current.problems.empty() && current.problems.front()->severity < record.worst.severity)
+    html.leaf("p", {{"class", "behind"}}, "Still open: " + describe(*current.problems.front()));
   write_incident_causes(html, record);
   if (!record.targets.empty()) html.leaf("h3", "Affected");
   for (const auto& target : record.targets) {
@@ -183,7 +183,10 @@ void write_incident_steps(Html& html, const std::vector<IncidentStep>& steps, bo
 
 void write_problem_row(Html& html, const journal::Incident& problem, WallTime now) {
   const auto& event = *problem.worst;
-  const bool has_ended = problem.ended != nullptr;
+  const auto ended = problem.ended != nullptr
+                         ? std::optional(problem.ended->at)
+                         : parse_timestamp(evidence_named(event, journal::kRecoveredEvidence));
+  const bool has_ended = ended.has_value();
   const auto row = html.in("tr");
   {
     const auto cell = html.in("th", {{"scope", "row"}});
@@ -197,10 +200,7 @@ void write_problem_row(Html& html, const journal::Incident& problem, WallTime no
     html.verbatim(alert + describe(event, has_ended));
   }
   const auto cell = html.in("td", {{"data-n", "began"}});
-  write_period(
-      html,
-      {.since = problem.began->at, .ended = has_ended ? std::optional(problem.ended->at) : std::nullopt},
-      now);
+  write_period(html, {.since = problem.began->at, .ended = ended}, now);
   if (problem.times > 1) html.text(fmt::format(", {} times", problem.times));
   // The journal has only some of the values of a growing figure.
   if (!has_ended || !alert.empty()) {
@@ -231,13 +231,13 @@ void write_problem_table(Html& html, const IncidentProblems& problems, bool aler
 }
 
 void write_unsent_of_incident(Html& html, const IncidentRecord& record, const View& view) {
-  auto unsent = view.alerts.unsent;
-  std::erase_if(unsent, [&record](const UnsentAlert& alert) {
-    return record.ended || !std::ranges::binary_search(record.targets, alert.target);
+  auto unsent = unsent_problems(view);
+  std::erase_if(unsent, [&record](const ListedProblem* problem) {
+    return record.ended || !std::ranges::binary_search(record.targets, problem->target);
   });
   if (unsent.empty()) return;
   const auto section = begin_section(html, "unsent", "Waiting or folded alerts of the affected targets");
-  write_unsent_alerts(html, unsent, unsent.size(), view.wall);
+  write_unsent_alerts(html, unsent, view.wall);
 }
 
 void write_episodes(Html& html, const IncidentRecord& record, WallTime now) {
@@ -278,7 +278,7 @@ void write_incident_timeline(Html& html, const IncidentDetails& details, WallTim
     auto events = details.events;
     std::ranges::stable_sort(events, {}, &journal::Event::at);
     for (const auto& event : events) {
-      if (journal::is_update(event)) continue;
+      if (journal::is_update(event) || event.what == "acknowledged") continue;
       ++total;
       rows.add([&](Html& row) { write_event(row, event, true, now); });
     }
@@ -326,7 +326,7 @@ void write_incident(Html& html, const View& view, const IncidentDetails& details
   }
   write_diagnosis(html, record, view);
   write_incident_steps(html, find_incident_steps(record, problems), record.ended.has_value(),
-                       record.first_step(view.conditions));
+                       state_of(record, view).first_step());
   write_problem_table(html, problems, false, view.wall);
   write_problem_table(html, problems, true, view.wall);
   write_unsent_of_incident(html, record, view);
@@ -341,7 +341,7 @@ void write_incident_row(Html& html, const IncidentRecord& record, const View& vi
   {
     const auto cell = html.in("th", {{"scope", "row"}});
     write_severity(html, record.severity());
-    html.leaf("p", {{"class", "soft"}}, describe_notification(record, view.conditions));
+    html.leaf("p", {{"class", "soft"}}, describe_notification(record, view));
   }
   {
     const auto cell = html.in("td", {{"data-n", "problem"}});

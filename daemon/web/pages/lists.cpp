@@ -141,6 +141,7 @@ class ListWriter {
     View shown;
     shown.wall = view_->wall;
     shown.alerts = view_->alerts;
+    shown.problems = view_->problems;
     auto& alerts = shown.alerts;
     const bool is_filtered = !text_.empty() || !query_->team.empty();
     const bool is_cut = alerts.shown.size() < alerts.firing + alerts.pending;
@@ -149,11 +150,11 @@ class ListWriter {
         return !is_of_team(alert.labels.get("team")) ||
                !(matches(alert.target) || matches(fmt::format("{} {}", alert.name, alert.description)));
       });
-      std::erase_if(alerts.unsent, [this](const UnsentAlert& alert) {
-        return !is_of_team(alert.team) ||
-               !(matches(alert.target) || matches(fmt::format("{} {}", alert.name, alert.text)));
+      std::erase_if(shown.problems, [this](const auto& problem) {
+        return !is_of_team(problem->labels.get("team")) ||
+               !(matches(problem->target) ||
+                 matches(fmt::format("{} {} {}", problem->alert, problem->subject, problem->text)));
       });
-      alerts.all_unsent = alerts.unsent.size();
       alerts.firing = static_cast<std::size_t>(std::ranges::count_if(alerts.shown, &AlertView::firing));
       alerts.pending = alerts.shown.size() - alerts.firing;
       alerts.unknown = static_cast<std::size_t>(std::ranges::count_if(
@@ -163,7 +164,8 @@ class ListWriter {
       html_->leaf("p", {{"class", "more"}},
                   fmt::format("Only the {} most severe alerts were searched.", view_->alerts.shown.size()));
     // That nothing matches is no sign of health.
-    if (alerts.shown.empty() && alerts.unsent.empty() && (query_->list == List::search || is_filtered))
+    if (alerts.shown.empty() && unsent_problems(shown).empty() &&
+        (query_->list == List::search || is_filtered))
       return false;
     write_all_alerts(shown, *html_);
     return true;

@@ -156,7 +156,8 @@ void write_mesh_map(const Round& round, Html& html) {
   const auto section = begin_section(html, "mesh", "Mesh");
   html.leaf(
       "p", {{"class", "soft"}},
-      fmt::format("{} An empty cell is not measured, or not shared with this daemon.",
+      fmt::format("{} Loss between two other nodes can be in either direction. An empty cell is not "
+                  "measured, or not shared with this daemon.",
                   shows_zones
                       ? "The median round-trip time or the worst packet loss between the nodes of two zones."
                       : "The round-trip time or the packet loss from each node to each other node."));

@@ -42,6 +42,17 @@ void add_shared_paths(const Round& round, const std::string& own, MeshPaths& pat
   }
 }
 
+/// An echo is lost in either direction, so the loss that a node measures may be on the way back.
+void split_loss_by_direction(const Round& round, const std::string& own, MeshPaths& paths) {
+  for (const auto& wire : wires_of(round.samples)) {
+    if (!wire.loss_forward_ratio || !wire.loss_backward_ratio) continue;
+    const std::string peer(machine_of(round.tuning.get(), wire.member));
+    paths[{own, peer}].loss_ratio = wire.loss_forward_ratio;
+    if (paths.contains({peer, own}) || wire.loss_backward_ratio >= MeshPath::kNotableLoss)
+      paths[{peer, own}].loss_ratio = wire.loss_backward_ratio;
+  }
+}
+
 }  // namespace
 
 MeshPaths mesh_paths_of(const Round& round) {
@@ -50,6 +61,7 @@ MeshPaths mesh_paths_of(const Round& round) {
   MeshPaths paths;
   add_own_paths(round, own, paths);
   add_shared_paths(round, own, paths);
+  split_loss_by_direction(round, own, paths);
   return paths;
 }
 

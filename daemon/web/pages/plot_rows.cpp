@@ -64,7 +64,9 @@ void write_leader_plot(Html& html, const Plot<History::Leader>& plot, const Time
   std::string summary = several > 0 ? "two leaders for " + lasted(several, axis)
                         : none > 0  ? "no leader for " + lasted(none, axis)
                                     : "";
-  if (changes > 0) summary += (summary.empty() ? "" : ", ") + count(changes, "change");
+  // One slot can hold many elections.
+  const auto total = std::max(changes, plot.elections);
+  if (total > 0) summary += (summary.empty() ? "" : ", ") + count(total, "change");
   if (summary.empty()) summary = plot.interest > 0 ? "leaders changed" : "no change seen";
   write_plot_row(html, plot.name, summary, several + none > 0 ? "bad" : "soft",
                  [&](std::string_view description) { write_strip(html, axis, shades, description); });

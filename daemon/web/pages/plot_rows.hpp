@@ -18,6 +18,7 @@ struct Plot {
   const History::Target* target = nullptr;  ///< for the names of leaders; null in a shared plot
   double interest = 0;                      ///< 0: nothing happened
   const Tuning* tuning = nullptr;           ///< for the names of the leaders' hosts
+  std::size_t elections = 0;                ///< in the journal, during the time of the plot
 };
 
 /// Grows with the time of the last slot that `is_bad`, so that current problems come first. 0: there is none.

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "daemon/web/pages/disabled_alert.hpp"
 #include "daemon/web/pages/host_names.hpp"
+#include "daemon/web/pages/incident_state.hpp"
 #include "daemon/web/pages/words.hpp"
 
 namespace qw::status {
@@ -26,7 +26,7 @@ void write_incident_link(Html& html, const journal::IncidentRecord* incident, co
   html.text(" ");
   const auto link = html.in("a", {{"href", path_of(*incident)}});
   html.leaf("span", {{"class", "optional"}}, "View incident ");
-  html.text(fmt::format("({})", describe_notification(*incident, view.conditions)));
+  html.text(fmt::format("({})", describe_notification(*incident, view)));
 }
 
 void write_first_step(Html& html, std::string_view step) {
@@ -36,24 +36,27 @@ void write_first_step(Html& html, std::string_view step) {
   write_with_code(html, step);
 }
 
-std::string describe_condition(const journal::Condition& condition, const View& view) {
-  return with_host_names(
-      find_tuning(view, condition.target),
-      condition.subject.empty() ? sentence(condition.text) : condition.subject + ": " + condition.text);
+std::string describe_with_hosts(const ListedProblem& problem, const View& view) {
+  // The description of an alert already names the hosts.
+  if (problem.kind == journal::Kind::alert) return problem.text;
+  return with_host_names(find_tuning(view, problem.target), describe(problem));
 }
 
-void write_condition(Html& html, const journal::Condition& condition, const View& view) {
+void write_problem(Html& html, const ListedProblem& problem, const View& view) {
   const auto line = html.in("p", {{"class", "what"}});
-  html.text(describe_condition(condition, view));
+  if (problem.kind == journal::Kind::alert) {
+    write_with_code(html, problem.text);
+  } else {
+    html.text(describe_with_hosts(problem, view));
+  }
   const auto since = html.in("span", {{"class", "since"}});
   html.text(" since ");
-  write_time(html, condition.since, view.wall);
-  write_unknown(html, condition.unknown_since, view.wall);
+  write_time(html, problem.since, view.wall);
+  write_unknown(html, problem.unknown_since, view.wall);
 }
 
-void write_alert_line(Html& html, const AlertView& alert, bool alone, WallTime now, std::size_t others) {
-  const auto line = html.in("p", {{"class", alone ? "what" : "alerting"}});
-  if (alone) write_with_code(html, (alert.description.empty() ? alert.summary : alert.description) + " ");
+void write_alert_line(Html& html, const AlertView& alert, WallTime now, std::size_t others) {
+  const auto line = html.in("p", {{"class", "alerting"}});
   html.text("Alert ");
   html.leaf("b", alert.name);
   const auto since = html.in("span", {{"class", "since"}});
@@ -81,12 +84,6 @@ std::vector<SameAlerts> by_name(const std::vector<const AlertView*>& alerts) {
     if (alert->since > known->newest->since) known->newest = alert;
   }
   return out;
-}
-
-bool says_more(const AlertView& alert, const Problem& problem) {
-  return std::ranges::none_of(problem.conditions, [&](const journal::Condition* condition) {
-    return condition->severity >= alert.severity;
-  });
 }
 
 }  // namespace qw::status

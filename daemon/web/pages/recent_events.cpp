@@ -108,4 +108,18 @@ std::vector<RecentEvent> ended_problems(const View& view, std::size_t most, std:
   return out;
 }
 
+double count_elections(const View& view, const TargetId& target, WallTime since) {
+  if (!view.events) return 0;
+  double sum = 0;
+  for (const auto& event : std::views::reverse(*view.events)) {
+    if (event.at < since) break;
+    if (!journal::is_leader_change(event) || event.target != target ||
+        !evidence_named(event, "scope").empty())
+      continue;
+    sum += static_cast<double>(parse_uint64(evidence_named(event, journal::kElectionsEvidence)).value_or(1) +
+                               parse_uint64(evidence_named(event, "withheld_before")).value_or(0));
+  }
+  return sum;
+}
+
 }  // namespace qw::status

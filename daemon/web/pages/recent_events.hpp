@@ -21,4 +21,8 @@ std::vector<RecentEvent> recent_events(const View& view, std::size_t most, std::
 /// The other problems that have ended in that period, the newest first. Each is listed once, with its count.
 std::vector<RecentEvent> ended_problems(const View& view, std::size_t most, std::string_view target = {});
 
+/// The elections of a cluster since that time, as far as the journal has them in memory. Those of shards and
+/// locks do not count.
+double count_elections(const View& view, const TargetId& target, WallTime since);
+
 }  // namespace qw::status

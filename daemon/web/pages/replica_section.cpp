@@ -37,26 +37,26 @@ std::vector<Replica> find_lagging_replicas(const store::Snapshot& snapshot) {
 
 std::string replicas_behind(const View& view) {
   auto behind = find_lagging_replicas(*view.snapshot);
-  // A replica with a warning or a critical condition already has a card.
-  std::erase_if(behind, [&](const Replica& replica) {
-    return std::ranges::any_of(view.conditions, [&](const journal::Condition& condition) {
-      return condition.kind == journal::Kind::replication && condition.severity != journal::Severity::info &&
-             condition.target == replica.round->target && condition.subject == replica.row.member;
+  const auto find_listed = [&view](const Replica& replica, bool is_note) {
+    return std::ranges::find_if(view.problems, [&](const auto& problem) {
+      return problem->kind == journal::Kind::replication &&
+             (problem->severity == journal::Severity::info) == is_note &&
+             problem->target == replica.round->target && problem->subject == replica.row.member;
     });
-  });
+  };
+  // A replica with a problem already has a card.
+  std::erase_if(behind,
+                [&](const Replica& replica) { return find_listed(replica, false) != view.problems.end(); });
   if (behind.empty()) return {};
   const auto& worst = behind.front();
   const auto& target = worst.round->target;
-  // An informational condition can explain the lag, for example a paused replay.
-  const auto reason = std::ranges::find_if(view.conditions, [&](const journal::Condition& condition) {
-    return condition.kind == journal::Kind::replication && condition.severity == journal::Severity::info &&
-           condition.target == target && condition.subject == worst.row.member;
-  });
+  // A note can explain the lag, for example a paused replay.
+  const auto reason = find_listed(worst, true);
   return fmt::format("{} {} lagging: {} {} {}{}{}.", count(behind.size(), "replica"),
                      behind.size() == 1 ? "is" : "are", target.system, target.name,
                      with_host_names(worst.round->tuning.get(), worst.row.member),
                      behind.size() == 1 ? "" : " is furthest behind",
-                     reason == view.conditions.end() ? "" : ": " + reason->text);
+                     reason == view.problems.end() ? "" : ": " + (*reason)->text);
 }
 
 }  // namespace qw::status

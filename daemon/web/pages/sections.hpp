@@ -38,8 +38,9 @@ void write_mesh_map(const Round& round, Html& html);
 void write_target_clocks(const Round& round, Html& html);
 /// As write_alert_list(), unfolded and with more rows.
 void write_all_alerts(const View& view, Html& html);
-/// The table of `alerts`, which are the first of `total`.
-void write_unsent_alerts(Html& html, const std::vector<UnsentAlert>& alerts, std::size_t total, WallTime now);
+/// The table of unsent_problems(), or of some of them.
+void write_unsent_alerts(Html& html, const std::vector<const journal::ListedProblem*>& problems,
+                         WallTime now);
 /// What has just happened and is no trouble that lasts: who leads now, a clock that was set, what was lost.
 /// The newest, one line for each; nothing where nothing has.
 void write_just_happened(const View& view, Html& html);

@@ -18,6 +18,7 @@
 #include "daemon/core/model/unmeasured_signals.hpp"
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
+#include "daemon/web/pages/recent_events.hpp"
 #include "daemon/web/pages/words.hpp"
 
 namespace qw::status {
@@ -47,14 +48,15 @@ bool applies_to(std::string_view system, SignalId signal) {
   return profile.is_cluster || system == kMeshSystem || system == "clocks";
 }
 
-std::optional<SignalId> signal_of(const journal::Condition& condition) {
+std::optional<SignalId> signal_of(const ListedProblem& problem) {
   using journal::Kind;
-  if (condition.kind == Kind::election) return SignalId::leader_elections;
-  if (condition.kind == Kind::split_brain) return SignalId::split_brain;
-  if (condition.kind == Kind::replication) return SignalId::replication_lag;
-  if (condition.kind == Kind::consumer) return SignalId::consumer_lag;
-  if (condition.kind == Kind::round_trip) return SignalId::member_rtt;
-  if (condition.kind == Kind::clock) return SignalId::clock_skew;
+  if (problem.kind == Kind::alert) return health::find_alert(problem.alert).signal;
+  if (problem.kind == Kind::election) return SignalId::leader_elections;
+  if (problem.kind == Kind::split_brain) return SignalId::split_brain;
+  if (problem.kind == Kind::replication) return SignalId::replication_lag;
+  if (problem.kind == Kind::consumer) return SignalId::consumer_lag;
+  if (problem.kind == Kind::round_trip) return SignalId::member_rtt;
+  if (problem.kind == Kind::clock) return SignalId::clock_skew;
   return std::nullopt;
 }
 
@@ -97,14 +99,9 @@ class CellMaker {
     }
   }
 
-  void add_problem(const Problem& problem) {
-    for (const auto* condition : problem.conditions) {
-      if (const auto signal = signal_of(*condition))
-        worsen(*signal, condition->severity, title_of(beginning_of(*condition)));
-    }
-    for (const auto* alert : problem.alerts) {
-      if (const auto& known = health::find_alert(alert->name); known.signal)
-        worsen(*known.signal, alert->severity, std::string(known.title));
+  void add_problem(const TargetProblems& problems) {
+    for (const auto* problem : problems.problems) {
+      if (const auto signal = signal_of(*problem)) worsen(cell(*signal), *problem);
     }
   }
 
@@ -120,12 +117,22 @@ class CellMaker {
     into.note = std::move(note);
   }
 
-  void worsen(SignalId signal, journal::Severity severity, std::string title) {
-    auto& into = cell(signal);
-    if (severity <= into.severity) return;
-    into.severity = severity;
-    if (into.value != title) into.note = std::move(title);
+  void worsen(SignalCell& into, const ListedProblem& problem) const {
+    if (problem.severity <= into.severity) return;
+    into.severity = problem.severity;
     if (into.state != CellState::measured) into.state = CellState::unknown;
+    const auto title = problem.kind == journal::Kind::alert
+                           ? std::string(health::find_alert(problem.alert).title)
+                           : title_of(problem);
+    const auto member = problem.labels.get("member"), topic = problem.labels.get("topic");
+    const auto subject = !topic.empty()   ? name_consumer(problem.labels.get("consumer_group"), topic)
+                         : member.empty() ? ""
+                                          : host_name(member);
+    if (!into.note.contains(subject)) {
+      into.problem = fmt::format("{}: {}", subject, title);
+    } else if (into.value != title) {
+      into.problem = title;
+    }
   }
 
   std::string host_name(std::string_view member) const {
@@ -161,7 +168,9 @@ class CellMaker {
       set(SignalId::leader_elections, "no leader");
     } else if (const auto& total = values_->of(SignalId::leader_elections)) {
       const auto role = role_words(round_->target.system).leader;
-      set(SignalId::leader_elections, number(recent_elections(total.value)),
+      // The history is empty after a restart, and the journal may have left out some elections of a storm.
+      const auto recorded = count_elections(*view_, round_->target, view_->wall - kRecentPeriod);
+      set(SignalId::leader_elections, number(std::max(recent_elections(total.value), recorded)),
           leaders.size() == 1 ? fmt::format("{} {}", role, leaders.front()) : "");
     }
 
@@ -246,7 +255,7 @@ class CellMaker {
 }  // namespace
 
 SignalCells signal_cells(const View& view, const Round& round, const SignalValues& values,
-                         const Problem* problem, const HostSet& with_clocks) {
+                         const TargetProblems* problem, const HostSet& with_clocks) {
   CellMaker maker(view, round, values);
   if (round.success) {
     maker.add_values();

@@ -23,14 +23,15 @@ struct SignalCell {
   /// Of the worst problem or firing alert about this signal. The table applies no threshold of its own.
   journal::Severity severity = journal::Severity::info;
   std::string value = {};
-  std::string note = {};    ///< the problem, or else what has the worst value
-  std::string advice = {};  ///< how to measure the signal, or the rest of it
+  std::string note = {};     ///< what has the worst value
+  std::string problem = {};  ///< with its subject, unless `note` names that
+  std::string advice = {};   ///< how to measure the signal, or the rest of it
   const History::SignalTrend* trend = nullptr;
 };
 using SignalCells = std::array<SignalCell, kSignalCount>;
 
 /// `problem` is null for a healthy target. `with_clocks` is the result of hosts_with_clocks().
 SignalCells signal_cells(const View& view, const Round& round, const SignalValues& values,
-                         const Problem* problem, const HostSet& with_clocks);
+                         const TargetProblems* problem, const HostSet& with_clocks);
 
 }  // namespace qw::status

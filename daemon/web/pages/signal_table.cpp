@@ -30,7 +30,7 @@ constexpr std::array<float, kSignalCount> kSmallestTops{1, 1, 1, 1, 0.001F, 0.01
 
 struct SignalRow {
   const Round* round = nullptr;
-  const Problem* problem = nullptr;
+  const TargetProblems* problem = nullptr;
   std::vector<BlindSpot> blind_spots = {};
 
   Severity severity() const { return problem != nullptr ? problem->severity : Severity::info; }
@@ -97,7 +97,8 @@ void write_signal_cell(Html& html, const TargetId& target, SignalId signal, cons
   } else {
     html.leaf("b", cell.value);
   }
-  if (!cell.note.empty() && cell.note != title) html.leaf("small", cell.note);
+  if (!cell.note.empty()) html.leaf("small", cell.note);
+  if (!cell.problem.empty() && cell.problem != title) html.leaf("small", cell.problem);
   if (cell.trend != nullptr) write_signal_trend(html, signal, *cell.trend);
   if (cell.state == measured && !cell.advice.empty())
     write_disclosure(html, target, title, "partly measured", cell.advice);
@@ -119,10 +120,9 @@ void write_state_cell(Html& html, const SignalRow& row) {
   const auto cell = html.in("td");
   if (row.problem != nullptr) {
     write_severity(html, row.problem->severity);
-    const auto& conditions = row.problem->conditions;
-    const bool has_title = !conditions.empty() && conditions.front()->severity == row.problem->severity;
-    const auto alert = std::ranges::max_element(row.problem->alerts, {}, &AlertView::severity);
-    html.leaf("small", has_title ? title_of(beginning_of(*conditions.front())) : (*alert)->name);
+    const auto& worst = *row.problem->problems.front();
+    const auto brief = worst.kind == journal::Kind::alert ? health::find_alert(worst.alert).title : "";
+    html.leaf("small", brief.empty() ? title_of(worst) : std::string(brief));
   } else if (row.round->success) {
     html.leaf("span", {{"class", "good"}}, "\xE2\x9C\x93 healthy");
   } else {
@@ -135,8 +135,8 @@ void write_state_cell(Html& html, const SignalRow& row) {
 }
 
 std::vector<SignalRow> sorted_rows(std::span<const Round* const> rounds,
-                                   const std::vector<Problem>& problems) {
-  std::map<TargetId, const Problem*> by_target;
+                                   const std::vector<TargetProblems>& problems) {
+  std::map<TargetId, const TargetProblems*> by_target;
   for (const auto& problem : problems) by_target.emplace(problem.target, &problem);
   std::vector<SignalRow> rows;
   rows.reserve(rounds.size());

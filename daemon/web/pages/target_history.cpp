@@ -8,6 +8,7 @@
 #include "daemon/web/pages/history_ranges.hpp"
 #include "daemon/web/pages/host_names.hpp"
 #include "daemon/web/pages/plot_rows.hpp"
+#include "daemon/web/pages/recent_events.hpp"
 #include "daemon/web/pages/sections.hpp"
 #include "daemon/web/pages/words.hpp"
 
@@ -77,7 +78,8 @@ void write_target_history(const View& view, const TargetId& id, std::string_view
                       {.name = sentence(std::string(role_words(id.system).leader)),
                        .slots = target.leader,
                        .target = &target,
-                       .tuning = find_tuning(view, id)},
+                       .tuning = find_tuning(view, id),
+                       .elections = static_cast<std::size_t>(count_elections(view, id, end - range->span))},
                       axis);
   if (const float peak = std::ranges::max(target.lag_seconds); peak >= 0) {
     const auto print = [](double value) { return duration(value); };

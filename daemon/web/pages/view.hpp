@@ -28,9 +28,9 @@ using EventsPtr = std::shared_ptr<const std::vector<journal::Event>>;
 struct View {
   store::SnapshotPtr snapshot;
   AlertViews alerts;
-  std::vector<journal::Condition> conditions;  ///< critical ones first
-  EventsPtr events;                            ///< in order of time; null: there is no journal
-  placement::Standings placement;              ///< of targets that one daemon at a time asks
+  journal::ProblemList problems;   ///< completed by list_alerts()
+  EventsPtr events;                ///< in order of time; null: there is no journal
+  placement::Standings placement;  ///< of targets that one daemon at a time asks
   Trends trends;
   WallTime wall;
   SteadyTime now;

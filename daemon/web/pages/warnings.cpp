@@ -26,11 +26,10 @@ std::vector<Advice> find_advice(const View& view, const TargetId* target) {
     for (const auto& risky : round->risks->settings)
       out.push_back({&round->target, risky.setting, risky.text});
   }
-  for (const auto& condition : view.conditions) {
-    const bool is_risk = condition.kind == journal::Kind::target &&
-                         condition.severity == journal::Severity::info && condition.what != "warned";
-    if (is_risk || is_own_load(condition))
-      out.push_back({&condition.target, condition.subject, condition.text});
+  for (const auto& note : view.problems) {
+    if (!note->is_note || note->severity != journal::Severity::info) continue;
+    if (note->kind == journal::Kind::target ? note->what != "warned" : note->what == "slow_self")
+      out.push_back({&note->target, note->subject, note->text});
   }
   if (target != nullptr)
     std::erase_if(out, [target](const Advice& advice) { return *advice.target != *target; });

@@ -11,7 +11,6 @@
 #include "daemon/history/journal/open_events.hpp"
 #include "daemon/history/journal/timeline_entry.hpp"
 #include "daemon/web/pages/incident_cards.hpp"
-#include "daemon/web/pages/leading_alert.hpp"
 #include "daemon/web/pages/problem_lines.hpp"
 #include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/row_list.hpp"
@@ -37,12 +36,13 @@ std::string all_clear(const View& view, const TargetId* target) {
   return target == nullptr ? "All targets are healthy." : "This target is healthy.";
 }
 
-/// The headline of the target's incident, if it names the worst problem that the target has now.
-std::optional<std::string> current_headline(const Problem& problem) {
-  const auto* incident = problem.incident;
-  if (incident == nullptr || incident->headline_period.ended) return std::nullopt;
+/// The headline of the incident of the target's worst problem, if it names that problem.
+std::optional<std::string> current_headline(const TargetProblems& problems, const View& view) {
+  const auto& worst = *problems.problems.front();
+  const auto* incident = incident_of(worst, view);
+  if (incident == nullptr || (incident->headline_period.ended && !worst.recovered_since)) return std::nullopt;
   const auto& event = incident->headline_event();
-  if (event.target != problem.target || event.severity != problem.severity) return std::nullopt;
+  if (event.target != problems.target || event.severity != problems.severity) return std::nullopt;
   return incident->headline();
 }
 
@@ -51,9 +51,11 @@ std::string headline(const View& view) {
   if (unhealthy.empty() && !view.incidents->empty()) return view.incidents->front().headline();
   if (unhealthy.empty())
     return view.snapshot->rounds.empty() ? "No target has been probed yet." : all_clear(view, nullptr);
-  const auto critical = std::ranges::count(unhealthy, Severity::critical, &Problem::severity);
-  if (auto title = current_headline(unhealthy.front()); title && critical == 1) return std::move(*title);
-  const auto targets = static_cast<std::size_t>(std::ranges::count(unhealthy, std::string(), &Problem::host));
+  const auto critical = std::ranges::count(unhealthy, Severity::critical, &TargetProblems::severity);
+  if (auto title = current_headline(unhealthy.front(), view); title && critical == 1)
+    return std::move(*title);
+  const auto targets =
+      static_cast<std::size_t>(std::ranges::count(unhealthy, std::string(), &TargetProblems::host));
   auto subjects = targets > 0 ? count(targets, "target") : "";
   if (targets < unhealthy.size())
     subjects += (targets > 0 ? " and " : "") + count(unhealthy.size() - targets, "host");
@@ -78,11 +80,11 @@ std::string what_else(const View& view) {
   if (view.alerts.pending > 0) {
     out += fmt::format(" {} pending.", count(view.alerts.pending, "alert"));
   }
-  if (view.alerts.all_unsent > 0)
-    out += fmt::format(" {} waiting or folded.", count(view.alerts.all_unsent, "alert"));
+  if (const auto unsent = unsent_problems(view).size(); unsent > 0)
+    out += fmt::format(" {} waiting or folded.", count(unsent, "alert"));
   const auto unverified = std::ranges::count_if(rounds, [](const auto& round) {
-    return round->success && !round->facts->traits.observes_writes &&
-           !why_unverified(*round->facts, Operation::write).empty();
+    return std::ranges::any_of(blind_spots(*round),
+                               [](const BlindSpot& spot) { return spot.id() == "unverified_writes"; });
   });
   if (unverified > 0)
     out +=
@@ -104,17 +106,12 @@ void write_blind_spots(const View& view, Html& html) {
 }
 
 /// The title of the worst problem that the target has now. That of its notification is preferred.
-std::string verdict_of(const Problem& problem) {
-  if (auto title = current_headline(problem)) return std::move(*title);
-  for (const auto* alert : problem.alerts) {
-    if (alert->severity == problem.severity && says_more(*alert, problem))
-      return alert->summary.empty() ? alert->name : alert->summary;
-  }
-  return sentence(title_of(beginning_of(*problem.conditions.front())));
+std::string verdict_of(const TargetProblems& problems, const View& view) {
+  return current_headline(problems, view).value_or(sentence(title_of(*problems.problems.front())));
 }
 
 /// Only the most severe problems are unfolded, so that the topology stays near the top.
-void write_target_problems(Html& html, const Problem& problem, const View& view) {
+void write_target_problems(Html& html, const TargetProblems& problem, const View& view) {
   Html folded;
   RowList worst(html, {.rows = kMostLines, .bytes = 8'000}), rest(folded, {.rows = 100, .bytes = 20'000});
   std::size_t others = 0;
@@ -124,16 +121,11 @@ void write_target_problems(Html& html, const Problem& problem, const View& view)
     rest.add(write);
   };
   const auto card = html.in("div", {{"class", fmt::format("card {}", journal::name(problem.severity))}});
-  for (const auto* condition : problem.conditions)
-    add(condition->severity == problem.severity, [&](Html& row) { write_condition(row, *condition, view); });
-  // Without their descriptions, alerts of the same name would be identical lines.
-  std::vector<const AlertView*> described, named;
-  for (const auto* alert : problem.alerts) (says_more(*alert, problem) ? described : named).push_back(alert);
-  for (const auto* alert : described)
-    add(true, [&](Html& row) { write_alert_line(row, *alert, true, view.wall); });
-  for (const auto& same : by_name(named))
+  for (const auto* listed : problem.problems)
+    add(listed->severity == problem.severity, [&](Html& row) { write_problem(row, *listed, view); });
+  for (const auto& same : by_name(state_of(problem, view).alerts))
     add(same.newest->severity == problem.severity,
-        [&](Html& row) { write_alert_line(row, *same.newest, false, view.wall, same.count - 1); });
+        [&](Html& row) { write_alert_line(row, *same.newest, view.wall, same.count - 1); });
   if (others == 0) return;
   const auto details = html.in("details", {{"id", "other-problems"}});
   html.leaf("summary", fmt::format("{} more", others));
@@ -144,14 +136,12 @@ void write_target_problems(Html& html, const Problem& problem, const View& view)
 }  // namespace
 
 void write_wrong_now(const View& view, Html& html) {
-  const auto problems = find_problems(view);
-  const auto& faults = problems.faults;
+  const auto cards = find_cards(view);
   const auto worst = overall_severity(view);
-  // A minor fault must not take the headline from an unrelated outage.
-  const bool cause_first = !faults.empty() && faults.front().severity >= worst;
-  // A cause or an incident that concerns no target of this daemon has no severity here, but is no good news.
-  const bool fine = worst == Severity::info && faults.empty() && view.incidents->empty();
-  const auto title = cause_first ? faults.front().cause->summary : headline(view);
+  const bool cause_first = !cards.empty() && cards.front().is_titled_by_cause();
+  // A cause that concerns no target of this daemon has no severity here, but is no good news.
+  const bool fine = cards.empty();
+  const auto title = cause_first ? cards.front().title() : headline(view);
   const auto section = html.in(
       "section",
       {{"id", "wrong"}, {"class", fine ? "good" : journal::name(worst)}, {"aria-labelledby", "wrong-title"}});
@@ -162,7 +152,7 @@ void write_wrong_now(const View& view, Html& html) {
     html.text(title);
   }
   if (!cause_first) html.leaf("p", {{"class", "soft"}}, what_else(view));
-  write_incident_cards(view, problems, title, html);
+  write_incident_cards(view, cards, title, html);
   if (const auto behind = replicas_behind(view); !behind.empty())
     html.leaf("p", {{"class", "behind"}}, behind);
   if (worst == Severity::info) write_blind_spots(view, html);
@@ -184,12 +174,12 @@ void write_wrong_now(const View& view, Html& html) {
 
 void write_conditions_of(const View& view, const TargetId& target, Html& html) {
   const auto troubles = problems_by_target(view);
-  const auto found = std::ranges::find(troubles, target, &Problem::target);
+  const auto found = std::ranges::find(troubles, target, &TargetProblems::target);
   const auto worst = found == troubles.end() ? "good" : journal::name(found->severity);
   const auto section =
       html.in("section", {{"id", "wrong"}, {"class", worst}, {"aria-labelledby", "wrong-title"}});
   const bool fine = found == troubles.end();
-  const auto verdict = fine ? all_clear(view, &target) : verdict_of(*found);
+  const auto verdict = fine ? all_clear(view, &target) : verdict_of(*found, view);
   {
     const auto status = html.in("h2", {{"id", "wrong-title"}, {"role", "status"}, {"aria-live", "polite"}});
     html.leaf("span", {{"class", "mark"}, {"aria-hidden", "true"}}, fine ? "\xE2\x9C\x93 " : "! ");
@@ -198,9 +188,10 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
   RowList summaries(html, kFaults);
   for (const auto& incident : *view.incidents) {
     if (!std::ranges::binary_search(incident.targets, target)) continue;
+    const auto state = state_of(incident, view);
     summaries.add([&](Html& row) {
       const auto line = row.in("p");
-      write_severity(row, incident.current_severity());
+      write_severity(row, state.severity);
       const auto title = incident.headline();
       if (title != verdict) row.leaf("b", " " + title + ".");
       row.text(" Began ");
@@ -213,23 +204,22 @@ void write_conditions_of(const View& view, const TargetId& target, Html& html) {
       }
       write_incident_link(row, &incident, view);
     });
-    const auto* const alert = leading_alert_of(incident, view);
+    const auto* const alert = state.leading_alert();
     const bool is_own = alert != nullptr && alert->target == target;
-    // write_target_problems() has the descriptions that no condition states.
-    if (is_own && !fine && !says_more(*alert, *found)) {
+    // write_target_problems() has the descriptions of plain rules.
+    if (is_own && !std::ranges::contains(state.problems, alert->id, &ListedProblem::id)) {
       summaries.add([alert](Html& row) {
         const auto line = row.in("p", {{"class", "what"}});
         write_with_code(row, alert->description);
       });
     }
     if (is_own || incident.targets.size() == 1)
-      summaries.add([&](Html& row) { write_first_step(row, incident.first_step(view.conditions)); });
+      summaries.add([&](Html& row) { write_first_step(row, state.first_step()); });
   }
   // These are no problems, but they explain lag: a paused replay, for example.
-  for (const auto& condition : view.conditions) {
-    if (condition.target == target && condition.kind == journal::Kind::replication &&
-        condition.severity == Severity::info)
-      summaries.add([&](Html& row) { write_condition(row, condition, view); });
+  for (const auto& note : view.problems) {
+    if (fine && note->is_note && note->target == target && note->kind == journal::Kind::replication)
+      summaries.add([&](Html& row) { write_problem(row, *note, view); });
   }
   if (!fine) write_target_problems(html, *found, view);
   write_warnings(view, &target, html);

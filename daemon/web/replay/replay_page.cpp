@@ -157,4 +157,22 @@ std::string replay_page(std::string_view alert, std::string_view path, const Rep
          html.take() + status::page_tail();
 }
 
+std::string replay_progress_page(std::string_view alert, WallTime reached, WallTime now) {
+  status::Html html;
+  html.leaf("h1", alert);
+  {
+    const auto line = html.in("p", {{"role", "status"}});
+    if (reached == WallTime()) {
+      html.text("The replay is waiting for the disk or for another replay");
+    } else {
+      html.text("The replay of the recording has reached ");
+      status::write_time(html, reached, now);
+    }
+    html.text(". This page reloads until the result is ready.");
+  }
+  return status::page_head(std::string(alert) + " \xE2\x80\x93 quorumwatch", rules::replay_path(alert), "",
+                           now) +
+         html.take() + status::page_tail();
+}
+
 }  // namespace qw

@@ -27,4 +27,7 @@ const ThresholdSpec* threshold_of_alert(std::string_view alert);
 /// The page of one alert, at `path`.
 std::string replay_page(std::string_view alert, std::string_view path, const ReplayedWeek& week);
 
+/// While the replay runs. `reached` is the time of its latest probe round, or 0 if it has not begun.
+std::string replay_progress_page(std::string_view alert, WallTime reached, WallTime now);
+
 }  // namespace qw

@@ -14,7 +14,8 @@ namespace qw {
 namespace {
 
 constexpr Nanoseconds kWeek = std::chrono::days(7);
-constexpr Nanoseconds kReplayTimeout = std::chrono::minutes(5);
+/// A longer replay continues in the background.
+constexpr Nanoseconds kWaitForReplay = std::chrono::seconds(3);
 /// A page is cached for this multiple of the time that its replay took, which limits the CPU use to 1%.
 constexpr int kCacheFactor = 100;
 
@@ -34,6 +35,7 @@ struct WeekReplay {
   replay::Tunings tunings;
   std::stop_token stop;
   std::optional<double> threshold;
+  std::function<void(const Round&)> on_round = nullptr;
 };
 
 /// In the notation of the configuration.
@@ -57,7 +59,7 @@ Result<ReplayedWeek> play_week(const WeekReplay& job) {
           ? replay::with_threshold(job.tunings, threshold_of_alert(job.alert)->threshold, *job.threshold)
           : job.tunings;
   auto played = replay::play_alert(read, since, job.alert, job.groups, job.settings, tunings, kEstimatedBytes,
-                                   job.stop);
+                                   job.stop, job.on_round);
   if (!played && played.error().kind() == ErrorKind::too_large)
     return ReplayedWeek{.made = job.now, .outcome = {}, .then = {}, .too_large = true};
   if (!played) return std::unexpected(played.error());
@@ -81,11 +83,24 @@ Result<std::string> week_page(const WeekReplay& job) {
 
 void Replays::forget_stale(const std::vector<rules::RuleGroup>& groups, const replay::Tunings& tunings) {
   auto fingerprints = fingerprints_of(groups);
-  if (fingerprints != fingerprints_ || tunings != tunings_) pages_.clear();
+  if (fingerprints != fingerprints_ || tunings != tunings_) {
+    pages_.clear();
+    running_ = nullptr;
+  }
   fingerprints_ = std::move(fingerprints);
   tunings_ = tunings;
   const auto now = parts_.clock.steady();
   std::erase_if(pages_, [now](const auto& entry) { return entry.second.fresh_until <= now; });
+}
+
+Result<void> Replays::collect() {
+  if (!running_ || !running_->is_done) return {};
+  const auto done = std::exchange(running_, nullptr);
+  if (!done->html) return std::unexpected(done->html.error());
+  const auto now = parts_.clock.steady();
+  pages_[done->key] = {.html = std::move(*done->html),
+                       .fresh_until = now + (now - done->began) * kCacheFactor};
+  return {};
 }
 
 Task<net::ServerReply> Replays::page(std::string alert, std::string threshold,
@@ -110,9 +125,10 @@ Task<net::ServerReply> Replays::page(std::string alert, std::string threshold,
   const auto held = co_await replaying_->acquire();
   if (!held) co_return net::text_reply(503, "the daemon is shutting down\n");
   forget_stale(groups, tunings);
-  if (!pages_.contains(key)) {
+  auto collected = collect();
+  if (collected && !pages_.contains(key) && !running_) {
     co_await parts_.recorder.flush();
-    const auto began = parts_.clock.steady();
+    const auto running = running_ = std::make_shared<Running>(key, parts_.clock.steady());
     WeekReplay job{.directory = parts_.directory,
                    .alert = alert,
                    .now = parts_.clock.wall(),
@@ -121,22 +137,28 @@ Task<net::ServerReply> Replays::page(std::string alert, std::string threshold,
                    .tunings = std::move(tunings),
                    .stop = stop_.get_token(),
                    .threshold = key.second};
-    auto replaying = async::run(&parts_.disk,
-                                [job = std::move(job)] {
-                                  auto html = week_page(job);
-                                  trim_heap();
-                                  return html;
-                                },
-                                {.lane = "replay", .timeout = kReplayTimeout});
-
-    auto page_html = co_await std::move(replaying);
-    if (!page_html && page_html.error().kind() == ErrorKind::timeout)
-      co_return exporting::timeout_reply(page_html.error());
-    if (!page_html) co_return net::text_reply(500, page_html.error().message() + "\n");
-    const auto now = parts_.clock.steady();
-    pages_[key] = {.html = std::move(*page_html), .fresh_until = now + (now - began) * kCacheFactor};
+    job.on_round = [running](const Round& round) { running->reached = round.at; };
+    auto play = [running, job = std::move(job)] {
+      running->has_started = true;
+      running->html = week_page(job);
+      trim_heap();
+      running->is_done = true;
+      return true;
+    };
+    auto replaying = async::run(&parts_.disk, std::move(play), {.lane = "replay", .timeout = kWaitForReplay});
+    const auto in_time = co_await std::move(replaying);
+    // A job that has not started by its timeout never will, so the next request submits it again.
+    if (!in_time && !running->has_started) running_ = nullptr;
+    collected = collect();
   }
-  co_return exporting::page_reply(200, pages_.at(key).html);
+  if (!collected) co_return net::text_reply(500, collected.error().message() + "\n");
+  if (const auto page = pages_.find(key); page != pages_.end())
+    co_return exporting::page_reply(200, page->second.html);
+
+  const auto reached = running_ && running_->key == key ? running_->reached.load() : WallTime();
+  auto reply = exporting::page_reply(202, replay_progress_page(alert, reached, parts_.clock.wall()));
+  reply.headers.emplace_back("Refresh", "2");
+  co_return reply;
 }
 
 }  // namespace qw

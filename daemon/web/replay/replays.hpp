@@ -1,4 +1,5 @@
 #pragma once
+#include <atomic>
 #include <map>
 #include <memory>
 #include <optional>
@@ -27,7 +28,8 @@ class Replays {
 
   /// Aborts a running replay.
   void stop() { stop_.request_stop(); }
-  /// /replay/NAME. A replay takes seconds, so the page is cached. `threshold` is the reader's text, or empty.
+  /// /replay/NAME. A replay takes seconds, so the page is cached, and a long one shows its progress with
+  /// status 202. `threshold` is the reader's text, or empty.
   Task<net::ServerReply> page(std::string alert, std::string threshold, std::vector<rules::RuleGroup> groups,
                               rules::GroupSettings settings, replay::Tunings tunings);
 
@@ -36,12 +38,25 @@ class Replays {
     std::string html;
     SteadyTime fresh_until;
   };
+  using Key = std::pair<std::string, std::optional<double>>;  ///< the alert and the threshold
+  /// A worker writes it, and continues after the request has returned.
+  struct Running {
+    Key key;
+    SteadyTime began;
+    std::atomic<bool> has_started = false, is_done = false;
+    std::atomic<WallTime> reached = WallTime();
+    Result<std::string> html;  ///< the worker's until `is_done`
+  };
+
   void forget_stale(const std::vector<rules::RuleGroup>& groups, const replay::Tunings& tunings);
+  /// Caches the page of a replay that is done. Returns its error.
+  Result<void> collect();
 
   Parts parts_;
   std::stop_source stop_;
   std::shared_ptr<async::Slots> replaying_ = std::make_shared<async::Slots>(1);  ///< one replay at a time
-  std::map<std::pair<std::string, std::optional<double>>, Page> pages_;          ///< by alert and threshold
+  std::shared_ptr<Running> running_;
+  std::map<Key, Page> pages_;
   std::vector<std::uint64_t> fingerprints_;  ///< of the rules that the cached pages used
   replay::Tunings tunings_;                  ///< that the cached pages used
 };

@@ -132,7 +132,7 @@ Task<Result<std::string>> AlertHandlers::consumer_explanation(ExplainSubject sub
   return async::run(pool_, std::move(write), {.lane = "explain"});
 }
 
-Task<net::ServerReply> AlertHandlers::alert_page(std::string alert) {
+Task<net::ServerReply> AlertHandlers::alert_page(std::string alert, journal::ProblemList problems) {
   alert = full_name(alert);
   auto explained = co_await explanation(alert, {});
   if (!explained) co_return timeout_reply(explained.error());
@@ -141,6 +141,8 @@ Task<net::ServerReply> AlertHandlers::alert_page(std::string alert) {
 
   status::View view;
   view.alerts = alerts(alert);
+  std::erase_if(problems, [&alert](const auto& problem) { return problem->alert != alert; });
+  view.problems = std::move(problems);
   view.wall = clock_->wall();
   view.now = clock_->steady();
   auto writing = async::run(pool_, [alert, view = std::move(view), explained = std::move(*explained)] {

@@ -3,6 +3,7 @@
 #include <string_view>
 #include "daemon/alerting/evaluation/rule_service.hpp"
 #include "daemon/core/async/slots.hpp"
+#include "daemon/history/changes/problem_list.hpp"
 #include "daemon/web/api/query_api.hpp"
 #include "daemon/web/pages/alert_view.hpp"
 #include "daemon/web/server/explain_request.hpp"
@@ -21,7 +22,7 @@ class AlertHandlers {
   Task<net::ServerReply> active_alerts() const;
   /// Why an alert fires or not: /api/v1/explain, and the same as a page at /alert/NAME.
   Task<net::ServerReply> explain(std::string query);
-  Task<net::ServerReply> alert_page(std::string alert);
+  Task<net::ServerReply> alert_page(std::string alert, journal::ProblemList problems);
   /// /graph: where the links of Prometheus' templates lead.
   net::ServerReply graph(std::string_view query) const;
   /// For the status page; `name`: of the alerts that are wanted, empty for all.

@@ -31,6 +31,8 @@ constexpr Nanoseconds kSendAllEvery = std::chrono::seconds(5);
 /// Who hears nothing for longer thinks that we are gone (the script: 25 s).
 constexpr Nanoseconds kBeatEvery = std::chrono::seconds(10);
 constexpr Nanoseconds kTrendLength = std::chrono::minutes(10);
+/// Other targets, silences and deliveries also change the page of a target.
+constexpr Nanoseconds kShareTargetFor = std::chrono::seconds(3);
 /// The history of so few series is sampled in less time than it takes to wake a worker.
 constexpr std::size_t kSampledOnLoop = 2'000;
 
@@ -50,6 +52,13 @@ struct DrawnSeries {
   const std::weak_ptr<const Round> round;
   std::vector<SeriesPtr> series;
   std::atomic<bool> done = false;  ///< `series` belongs to the worker until then
+};
+
+/// The page of a target, which its viewers share until the next probe round.
+struct SharedPage {
+  std::weak_ptr<const Round> round;
+  SteadyTime until;
+  LivePage::Body body;
 };
 
 std::string join(const Built& built, WallTime wall) {
@@ -88,6 +97,11 @@ struct LivePage::Impl {
                                  const std::vector<SeriesPtr>& drawn, bool compressed);
   std::shared_ptr<DrawnSeries> drawn_in(const RoundPtr& round);
   void release(bool all);
+  void forget_old_pages() {
+    std::erase_if(shared_pages, [now = clock.steady()](const auto& entry) {
+      return entry.second.until <= now || entry.second.round.expired();
+    });
+  }
 
   SystemClock clock;
   store::Store& store;
@@ -104,6 +118,7 @@ struct LivePage::Impl {
   /// The number by which `targets` knows a target; given once.
   std::map<TargetId, unsigned> keys;
   std::map<TargetId, std::shared_ptr<DrawnSeries>> drawn_by_target;
+  std::map<unsigned, SharedPage> shared_pages;
   bool hurry = false;  ///< since the last renewal
   async::ConditionVariable hurried;
   async::ConditionVariable opened;  ///< a stream was opened
@@ -207,6 +222,7 @@ Task<void> LivePage::run() {
 
 Task<void> LivePage::sample() {
   auto& impl = *impl_;
+  impl.forget_old_pages();
   auto job = [before = impl.history, snapshot = impl.store.snapshot(), now = impl.clock.steady(),
               machines = impl.machines ? impl.machines() : std::make_shared<const Machines>()] {
     return std::make_shared<const status::History>(
@@ -221,6 +237,7 @@ Task<void> LivePage::sample() {
 
 void LivePage::hurry() {
   impl_->hurry = true;
+  impl_->shared_pages.clear();
   impl_->hurried.notify_all();
 }
 
@@ -297,12 +314,18 @@ Task<Result<LivePage::Body>> LivePage::target(TargetId id, status::TargetQuery q
   const auto variant = query.raw ? kRaw : static_cast<unsigned>(status::index_of_range(query.range));
   const auto known = impl.keys.emplace(id, static_cast<unsigned>(impl.keys.size())).first->second;
   const auto key = (known * (kRaw + 1) + variant) * 2 + (compressed ? 1U : 0U);
+  impl.forget_old_pages();
+  if (const auto shared = impl.shared_pages.find(key);
+      shared != impl.shared_pages.end() && shared->second.round.lock() == round)
+    co_return shared->second.body;
   std::function<SharedBuilds::Plan()> plan = [&impl, id, query, drawn, compressed] {
     return impl.plan_target(id, query, query.raw ? std::vector<SeriesPtr>() : drawn->series, compressed);
   };
   auto body = co_await impl.targets.get(key, snapshot->generation, std::move(plan));
   // It may have gone meanwhile.
   if (body && (*body)->empty()) co_return Body();
+  if (body)
+    impl.shared_pages[key] = {.round = round, .until = impl.clock.steady() + kShareTargetFor, .body = *body};
   co_return body;
 }
 

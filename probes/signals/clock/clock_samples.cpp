@@ -52,7 +52,7 @@ constexpr MetricFamily kSteps{
     "Times that the member's clock was stepped. Steps of the local clock are not counted.",
     "member direction"};
 constexpr MetricFamily kLastStep{
-    "quorumwatch_clock_last_step_seconds", gauge,
+    metric::kClockLastStepSeconds, gauge,
     "Size of the last step of the member's clock, in either direction. Absent 10 minutes after the step.",
     "member"};
 constexpr MetricFamily kSlewing{

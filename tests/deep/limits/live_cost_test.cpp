@@ -71,7 +71,7 @@ class LiveCost : public ::testing::Test {
       RoundBuilder round("etcd", fmt::format("cluster-{:03}", i));
       round.add(kLeaders, i % 3);
       store_.publish(round.build());
-      journal::Condition wrong;
+      journal::ListedProblem wrong;
       wrong.target = {.system = "etcd", .name = fmt::format("cluster-{:03}", i)};
       wrong.since = clock_.wall();
       conditions_.push_back(wrong);
@@ -80,9 +80,10 @@ class LiveCost : public ::testing::Test {
   status::View view() {
     // As when something goes on: every text has another number than a second ago.
     status::View out;
-    out.conditions = conditions_;
-    for (auto& one : out.conditions)
+    for (auto one : conditions_) {
       one.text = fmt::format("nobody has been known to lead for {} s", second_);
+      out.problems.push_back(std::make_shared<const journal::ListedProblem>(std::move(one)));
+    }
     return out;
   }
   /// What a second costs, over some of them: the least of a few times, or the first that is less than
@@ -106,7 +107,7 @@ class LiveCost : public ::testing::Test {
 
   const SystemClock clock_;
   int second_ = 0;
-  std::vector<journal::Condition> conditions_;
+  std::vector<journal::ListedProblem> conditions_;
   asio::io_context io_{1};
   store::Store store_{store::Store::Options()};
   SelfMetrics self_{clock_};

@@ -84,7 +84,9 @@ class Walk {
     EXPECT_FALSE(link.contains("://")) << from << " leads elsewhere: " << link;
     link = resolved(from, std::move(link));
     if (link.contains("://") || !seen_.insert(link).second) return;
-    const auto reply = http(address_, "GET", link);
+    auto reply = http(address_, "GET", link);
+    // A replay that is still running shows its progress, and the browser requests the page again.
+    while (reply.status == 202) reply = http(address_, "GET", link);
     EXPECT_TRUE(reply.status == 200 || reply.status == 302 || reply.status == 308)
         << from << ": " << link << ": " << reply.status;
     for (const auto& to : all_after(reply.head, "Location: ", "\r")) expect_working_link(link, to);

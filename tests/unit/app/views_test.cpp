@@ -18,6 +18,7 @@
 #include "daemon/alerting/promql/evaluator.hpp"
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/app/commands/once.hpp"
+#include "daemon/app/commands/status.hpp"
 #include "daemon/app/inputs.hpp"
 #include "daemon/core/base/duration.hpp"
 #include "daemon/core/base/rfc3339.hpp"
@@ -29,6 +30,8 @@
 #include "daemon/web/api/api_health.hpp"
 #include "daemon/web/api/api_incidents.hpp"
 #include "daemon/web/pages/incident_page.hpp"
+#include "daemon/web/pages/lists.hpp"
+#include "daemon/web/pages/problems.hpp"
 #include "daemon/web/pages/sections.hpp"
 #include "tests/support/cpp/source_dir.hpp"
 #include "tests/unit/app/support.hpp"
@@ -75,9 +78,9 @@ class ViewsOfRecording {
     record(player_.take_changes());
     record(player_.take_causes());
     record(player_.take_events());
+    compare_current_views();
     if (events_.size() == before) return;
     compare_alerts();
-    compare_current_views();
     // The stored round includes the lag from before a restart.
     for (const auto snapshot = player_.series().snapshot(); const auto& stored : snapshot->rounds) {
       if (stored->target == round->target) compare_once(*stored);
@@ -144,7 +147,8 @@ class ViewsOfRecording {
     status::View out;
     out.snapshot = std::move(snapshot);
     out.alerts = status::alerts_of(player_.engine(), {});
-    out.conditions = player_.watch().conditions();
+    out.problems = player_.watch().problems();
+    status::list_alerts(out);
     out.causes = player_.causes();
     out.incidents = index_.open();
     out.wall = now_;
@@ -172,6 +176,47 @@ class ViewsOfRecording {
     }
   }
 
+  /// What the outbox has, without the alerts that have ended.
+  auto notifications() const {
+    auto out = player_.engine().alerts(now_.time_since_epoch() / std::chrono::milliseconds(1), {});
+    std::erase_if(out, [](const auto& alert) { return alert->ends_at.has_value(); });
+    return out;
+  }
+
+  /// /alerts and `status`.
+  void compare_lists(const status::View& shown, const boost::json::value& api) const {
+    const auto alerts = status::list_page(shown, {.list = status::List::alerts});
+    for (const auto& alert : notifications())
+      EXPECT_THAT(alerts, HasSubstr(fmt::format(">{}<", alert->labels.get("alertname"))));
+    for (const auto& problem : player_.engine().verdict().problems()) {
+      if (problem.state != health::State::failing) continue;
+      EXPECT_THAT(alerts, HasSubstr(fmt::format(">{}<", problem.code->alert)));
+    }
+    EXPECT_EQ(status_screen(boost::json::serialize(api), "", false).value().state,
+              text(api.at("verdict"), "state"));
+  }
+
+  /// A target is at least as bad as its notifications, and healthy only if quorumwatch_health confirms
+  /// nothing.
+  void compare_state(const TargetId& id, const std::string& state) const {
+    const auto severity = journal::severity(state).value_or(journal::Severity::info);
+    for (const auto& alert : notifications()) {
+      if (alert->labels.get("system") != id.system || alert->labels.get("target") != id.name) continue;
+      EXPECT_GE(severity, health::severity_of_label(alert->labels.get("severity")))
+          << alert->labels.get("alertname");
+    }
+    double level = 0;
+    for (const auto snapshot = player_.series().snapshot(); const auto& round : snapshot->derived) {
+      for (const auto& [series, value] : round->samples) {
+        if (series->family->name == "quorumwatch_health" && series->labels.get("system") == id.system &&
+            series->labels.get("target") == id.name)
+          level = std::max(level, value);
+      }
+    }
+    EXPECT_TRUE(severity == journal::Severity::info ? level < 2 : level > 0 || !notifications().empty())
+        << id.name << " is " << state << " with level " << level;
+  }
+
   void compare_current_views() const {
     const auto shown = view();
     const auto api = boost::json::parse(*exporting::health_reply(shown, {}, "").body);
@@ -182,11 +227,13 @@ class ViewsOfRecording {
     status::Html overview;
     write_wrong_now(shown, overview);
     EXPECT_THAT(overview.str(), testing::StartsWith(section_of(api.at("verdict"))));
+    compare_lists(shown, api);
     for (const auto& target : api.at("targets").as_array()) {
       const TargetId id{.system = text(target, "system"), .name = text(target, "name")};
       status::Html cluster;
       write_conditions_of(shown, id, cluster);
       EXPECT_THAT(cluster.str(), testing::StartsWith(section_of(target)));
+      compare_state(id, text(target, "state"));
       for (const auto& problem : player_.engine().verdict().problems_of(id)) {
         if (problem.stage == health::Stage::reported && problem.severity == journal::Severity::critical) {
           EXPECT_EQ(text(target, "state"), "critical") << problem.code->name;
@@ -202,21 +249,21 @@ class ViewsOfRecording {
 
   /// `once` gets the same round, but has none of the verdict's history.
   void compare_once(const Round& round) const {
-    const auto once = conditions_in({round}, player_.causes()).front();
-    auto shown = player_.watch().conditions();
-    std::erase_if(shown, [&round](const auto& condition) { return condition.target != round.target; });
-    const auto key = [](const journal::Condition& condition) {
-      return std::pair(condition.what, condition.subject);
-    };
+    const auto once = problems_in({round}, player_.causes()).front();
+    auto shown = player_.watch().problems();
+    std::erase_if(shown, [&round](const auto& problem) { return problem->target != round.target; });
     const bool do_peers_reach_more = std::ranges::any_of(player_.causes(), [&round](const auto& cause) {
       const auto* const affected = cause.find(round.target);
       return affected != nullptr && !affected->reached_by_peers.empty();
     });
-    for (const auto& condition : once) {
+    for (const auto& listed : once) {
+      const auto& condition = *listed;
       SCOPED_TRACE(condition.text);
       // Only the daemon remembers the last leader, and knows that another daemon still reaches it.
       if (condition.what == "no_leader" && do_peers_reach_more) continue;
-      const auto same = std::ranges::find(shown, key(condition), key);
+      const auto same = std::ranges::find_if(shown, [&condition](const auto& other) {
+        return other->id == condition.id && other->alert == condition.alert;
+      });
       ASSERT_NE(same, shown.end());
       // Only the daemon can wait for an election, or for locks to become readable.
       if (condition.what == "no_leader" || condition.what == "locks_unavailable") continue;
@@ -227,11 +274,11 @@ class ViewsOfRecording {
         return problem.code->what == condition.what || problem.code->name == condition.what;
       };
       if (std::ranges::none_of(problems, is_its)) {
-        EXPECT_EQ(same->severity, journal::Severity::info);
+        EXPECT_EQ((*same)->severity, journal::Severity::info);
       } else if (std::ranges::none_of(problems, &health::Problem::is_excused)) {
-        EXPECT_EQ(condition.severity, same->severity);
+        EXPECT_EQ(condition.severity, (*same)->severity);
       }
-      EXPECT_EQ(condition.text, same->text);
+      EXPECT_EQ(condition.text, (*same)->text);
     }
     const auto verdict = boost::json::parse(exporting::verdict_json(round, once));
     for (const auto& problem : player_.engine().verdict().problems_of(round.target)) {

@@ -87,7 +87,7 @@ TEST_F(RuleServiceTest, AlertsFireWhileTheDiskAndHttpWorkersAreBlocked) {
   finish(status_of(handlers.active_alerts(), status));
   EXPECT_EQ(status, 503U);
   status = 0;
-  finish(status_of(handlers.alert_page("Many"), status));
+  finish(status_of(handlers.alert_page("Many", {}), status));
   EXPECT_EQ(status, 503U);
   finish(service_->stop());
 }

@@ -17,6 +17,7 @@ class JudgedCluster {
  public:
   explicit JudgedCluster(const std::string& system = "postgres")
       : scenario_(sim::parse_scenario(system + " hosts=0,1,2")) {
+    watch_.follow(verdict());
     run(20);
   }
 
@@ -81,6 +82,7 @@ class JudgedCluster {
     const auto saved = rules::encode_state(engine_.save(0));
     const auto policy = verdict().policy();
     engine_ = rules::RuleEngine();
+    watch_.follow(verdict());
     verdict().policy() = policy;
     engine_.restore(rules::decode_state(saved).value(), 0);
     environment_.set_time(environment_.now() + 600);

@@ -283,8 +283,8 @@ TEST(Verdict, APageKeepsItsNameUntilThereIsEvidenceOfRecovery) {
   for (const auto* faults : {kAllDown, "disk_full", kLeaderDown}) {
     ASSERT_EQ(cluster.run(15), page) << "a moment of health";
     ASSERT_EQ(cluster.run(30, faults), page) << faults;
-    ASSERT_THAT(cluster.watch().conditions(),
-                testing::Contains(testing::Field(&journal::Condition::what, "no_leader")));
+    ASSERT_THAT(cluster.watch().problems(),
+                testing::Contains(testing::Pointee(testing::Field(&journal::Finding::what, "no_leader"))));
     cluster.restart();
     ASSERT_EQ(cluster.run(100, "wrong_password"), page) << "lost evidence";
     ASSERT_EQ(cluster.run(15, faults), page);
@@ -381,7 +381,8 @@ TEST(Verdict, AShortSplitBrainIsReportedForTwoMinutesAndSaysThatItIsOver) {
   EXPECT_THAT(cluster.run(100), testing::Contains("SplitBrain"));
   EXPECT_THAT(explain_problems(cluster.verdict().state(), "QuorumwatchSplitBrain"),
               testing::HasSubstr("no longer observed. The leaders were 10.0.0.1:5432 and 10.0.0.2:5432."));
-  EXPECT_EQ(std::ranges::count(cluster.watch().conditions(), "unfenced", &journal::Condition::what), 0);
+  for (const auto& problem : cluster.watch().problems())
+    EXPECT_TRUE(problem->what != "unfenced" || problem->is_over);
   EXPECT_FALSE(cluster.run(15).contains("SplitBrain"));
 }
 

@@ -75,7 +75,7 @@ class TableTest : public testing::Test {
     round.facts = facts;
     if (round.success) round.samples = samples.take();
     std::vector<std::string> notes;
-    const auto text = print_round(round, conditions_in({round}, {}).front(), color, notes);
+    const auto text = print_round(round, problems_in({round}, {}).front(), color, notes);
     return text + print_notes(notes, color);
   }
 
@@ -203,7 +203,7 @@ TEST_F(TableTest, AProvenOverlapIsASplitBrain) {
   facts = std::move(first);
   const auto text = print();
   EXPECT_THAT(text, HasSubstr("SPLIT BRAIN (unfenced): a:1 and b:1 are leaders at the same time and accept "
-                              "writes, for at least"))
+                              "writes, start not observed"))
       << text;
   EXPECT_THAT(text, HasSubstr("leader: a:1, epoch 7"));
   EXPECT_THAT(text, HasSubstr("leader: b:1, epoch 8"));

@@ -147,23 +147,11 @@ TEST(CauseWatch, AFlappingCauseKeepsItsEpisodesAcrossARestart) {
             15U);
 }
 
-TEST(CauseWatch, AnAlertThatEndsBesideACauseIsNotCalledFixed) {
-  Event pending;
-  pending.kind = Kind::alert;
-  pending.change = Change::ended;
-  pending.target = {"etcd", "main"};
-  pending.text = kPendingEnded;
-  std::vector<Event> events(4, pending);
-  events[1].text = "resolved: The quorum is at risk.";
-  events[2].text = "the alert is now firing";
-  events[3].target.name = "other";
+TEST(CauseWatch, ARestoredCauseEndsAsSoonAsItsTargetsAreHealthy) {
   CauseWatch watch;
-  watch.on_causes(dead_host(), wall(0));
-  watch.note_folding(events);
-  EXPECT_THAT(events[0].text, testing::EndsWith("folded under this cause: Host a is unreachable."));
-  EXPECT_EQ(events[1].text, events[0].text);
-  EXPECT_EQ(events[2].text, "the alert is now firing");
-  EXPECT_EQ(events[3].text, kPendingEnded);
+  watch.restore(CauseWatch().on_causes(dead_host(), wall(0)).at(0));
+  EXPECT_TRUE(watch.settle(wall(1), [](const TargetId&) { return false; }).empty());
+  EXPECT_EQ(watch.settle(wall(2), [](const TargetId&) { return true; }).at(0).change, Change::ended);
 }
 
 }  // namespace

@@ -167,6 +167,20 @@ TEST_F(IncidentsInJournal, ALateWarningBelongsToItsMember) {
   EXPECT_EQ(latest().size(), 2U);
 }
 
+TEST_F(IncidentsInJournal, APlainAlertBelongsToTheIncidentInWhichItsConditionBegan) {
+  begin(0, "member_silent", "a:1");
+  const auto fire_after_pending = [this](int pending, int firing, const std::string& name) {
+    const auto began = begin(pending, "pending", name, Severity::info, Kind::alert);
+    end(firing, began);
+    return fire(firing, name, "cache");
+  };
+  const auto related = fire_after_pending(10, 3000, "Related");
+  EXPECT_EQ(details(related).record.since, wall(0));
+  begin(4000, "member_silent", "b:1");
+  const auto unrelated = fire_after_pending(4100, 4200, "Unrelated");
+  EXPECT_EQ(details(unrelated).record.since, wall(4200));
+}
+
 TEST_F(IncidentsInJournal, TheLinkOfAConsumerNeverOpensASplitBrain) {
   begin(0, "stopped", "mailer on jobs", Severity::critical, Kind::consumer);
   const auto consumer = fire(10, "Stopped", "cache");

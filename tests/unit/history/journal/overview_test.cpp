@@ -30,6 +30,7 @@ class Overviews : public testing::Test {
   Rounds& split_for(int seconds, double flag = 1) {
     rounds.say("leader_claim", flag, {{"member", "a:1"}}).say("leader_claim", 1, {{"member", "b:1"}});
     rounds.say("split_brain", flag, {{"kind", "unfenced"}}).say("split_brain_diverged_bytes", 100 * seconds);
+    rounds.say("split_brain_overlap_seconds", 2 * seconds, {{"bound", "upper"}});
     return rounds.say("split_brain_overlap_seconds", seconds, {{"bound", "lower"}});
   }
   void add(int second, Kind kind, Change change, Severity severity, TargetId target, std::string what,
@@ -73,7 +74,7 @@ TEST_F(Overviews, ALongSplitBrainHasItsFinalFigures) {
     probe(second);
   }
   EXPECT_THAT(report(0, 320), HasSubstr("* **Duration:** 5m 15s so far, **ongoing**\n"));
-  EXPECT_THAT(report(0, 320), HasSubstr("at least 4.6 minutes, start not observed; 28 kB"));
+  EXPECT_THAT(report(0, 320), HasSubstr("at least 4.6 minutes; 28 kB"));
   EXPECT_THAT(report(0, 320), HasSubstr("(as of 11:11:15) |"));
   split_for(320, 0);
   probe(325);
@@ -89,9 +90,56 @@ TEST_F(Overviews, ALongSplitBrainHasItsFinalFigures) {
                  "(with related problems: 20m 15s, until 2026-11-18 11:27:00 UTC)\n"
                  "* **Affected clusters:** redis sessions\n"
                  "* **Data at risk:** **redis sessions**: split brain: a:1 and b:1 were leaders at "
-                 "the same time and accepted writes, for at least 5.3 minutes, start not observed; 32 kB"));
+                 "the same time and accepted writes, for at least 5.3 minutes; 32 kB"));
   EXPECT_THAT(report(0, 1300), Not(HasSubstr("28 kB"))) << "the timeline lists no updates";
   EXPECT_EQ(newest_of(journal, Search()).events.size(), 4U) << "nor does the API";
+}
+
+TEST_F(Overviews, ARestartDoesNotShortenASplitBrain) {
+  for (int second = 5; second <= 90; second += 5) {
+    rounds.say("leader_claim", 1, {{"member", "a:1"}}).say("leader_claim", 1, {{"member", "b:1"}});
+    rounds.say("split_brain", 1, {{"kind", "unfenced"}});
+    rounds.say("split_brain_overlap_seconds", second, {{"bound", "lower"}});
+    probe(second);
+  }
+  EXPECT_THAT(report(0, 100),
+              testing::AllOf(HasSubstr("start not observed"), Not(HasSubstr("for at least"))));
+}
+
+TEST_F(Overviews, TheDiscardedSideIsNamedAndAConfirmedRepairIsNotDoubted) {
+  split_for(5);
+  probe(5);
+  rounds.say("leader_claim", 1, {{"member", "a:1"}}).say("leader_claim", 0, {{"member", "b:1"}});
+  rounds.say("split_brain", 1, {{"kind", "unfenced"}})
+      .say("split_brain_overlap_seconds", 9, {{"bound", "lower"}});
+  probe(10);
+  rounds.say("leader_claim", 1, {{"member", "a:1"}}).say("split_brain", 0, {{"kind", "unfenced"}});
+  rounds.say("split_brain_side_info", 1, {{"member", "a:1"}, {"state", "kept"}});
+  rounds.say("split_brain_side_info", 1, {{"member", "b:1"}, {"state", "rejoined"}});
+  rounds.say("split_brain_diverged_bytes", 100);
+  probe(15);
+  EXPECT_THAT(report(0, 20), testing::AllOf(HasSubstr("only to b:1, which discarded them"),
+                                            Not(HasSubstr("not confirmed"))));
+}
+
+TEST_F(Overviews, ASideThatRefusesWritesIsNotSaidToAcceptThem) {
+  split_for(5).say("service_up", 0, {{"member", "b:1"}, {"operation", "write"}});
+  probe(5);
+  EXPECT_THAT(report(0, 10), HasSubstr("leaders at the same time, but not all of them accept writes"));
+}
+
+TEST_F(Overviews, ARecoveryIsRecordedWhileItsAlertStaysAndWithdrawnWhenTheProblemReturns) {
+  int second = 0;
+  const auto lag_for = [&](int seconds, double lag) {
+    for (const int end = second + seconds; second < end; second += 5) {
+      rounds.say("replication_lag_seconds", lag, {{"member", "b:1"}});
+      probe(second);
+    }
+    return report(0, second);
+  };
+  EXPECT_THAT(lag_for(90, 120), Not(HasSubstr("no longer observed")));
+  EXPECT_THAT(lag_for(5, 0), HasSubstr("replication lag \\(no longer observed\\)"));
+  EXPECT_THAT(lag_for(5, 120), Not(HasSubstr("no longer observed")));
 }
 
 TEST_F(Overviews, AnOutageOlderThanTheReportHasItsWorstSeverity) {
@@ -174,10 +222,6 @@ TEST_F(Overviews, StandingWarningsAndOtherIncidentsDoNotMoveTheStart) {
   EXPECT_THAT(text, HasSubstr("* **Cause:** cause not identified\n* **Start:** 2026-11-18 11:40:00 UTC\n"));
   EXPECT_THAT(text, HasSubstr("* **Affected clusters:** consul dc\n"));
   EXPECT_THAT(text, HasSubstr("| critical | etcd control: quorum lost |"));
-  const auto from = text.find("## Events before");
-  const auto precursors = text.substr(from, text.find("## Timeline") - from);
-  EXPECT_THAT(precursors, HasSubstr("5s earlier: **nodes mesh**: packet loss"));
-  EXPECT_THAT(precursors, Not(testing::AnyOf(HasSubstr("lock delay"), HasSubstr("old note"))));
 }
 
 TEST_F(Overviews, OnlyAWellFormedRunbookAddressIsLeftUnescaped) {

@@ -60,6 +60,8 @@ Story incident() {
   story.add(10, Kind::round_trip, began, warning, kMesh, "10.0.0.1 by stamp", "loss_forward",
             "packet loss to the peer: 40.0% of 300 packets lost in the last minute",
             {{"quorumwatch_rtt_loss_ratio", "0.4"}});
+  // An alert as earlier releases stored it.
+  story.add(12, Kind::alert, began, info, kMesh, "PacketLoss", "pending", "it is pending: Packet loss.");
   story.add(17, Kind::target, began, warning, kEtcd, "10.0.0.1:2379", "member_silent",
             "probe failed: deadline exceeded", {{"reason", "timeout"}});
   story.add(17, Kind::election, began, warning, kEtcd, "", "no_leader",
@@ -81,8 +83,6 @@ Story incident() {
   story.add(100, Kind::daemon, happened, info, {}, "", "started", "the daemon has started",
             {{"last_alive", print_timestamp(wall(60))}, {"targets", "2"}});
   story.ends(101, Kind::target, kEtcd, "10.0.0.1:2379", "member_silent", "member is responding again");
-  // An alert as earlier releases stored it.
-  story.add(200, Kind::alert, began, info, kMesh, "PacketLoss", "pending", "it is pending: Packet loss.");
   story.ends(210, Kind::alert, kMesh, "PacketLoss", "pending", "it fires now");
   story.add(210, Kind::alert, began, warning, kMesh, "PacketLoss", "firing", "it fires: Packet loss.");
   story.ends(250, Kind::alert, kMesh, "PacketLoss", "firing", "it has ended: Packet loss.");
@@ -197,9 +197,6 @@ TEST(Report, OfALongTroubleTellsWhatIsStillSoAndTheNewestAndHowMuchElse) {
   EXPECT_THAT(summary, HasSubstr("|---|---|---|---|---|\n| warning | **etcd control-plane** dead:1"));
   EXPECT_THAT(summary, HasSubstr(" m9999:1"));
   EXPECT_THAT(summary, Not(HasSubstr(" m0:1")));
-  const auto sequences = part(report, "Events before each loss of leader or quorum");
-  EXPECT_THAT(sequences, HasSubstr("9950 earlier losses of a leader or a quorum are omitted"));
-  EXPECT_THAT(sequences, HasSubstr("* **14:53:11.000** **etcd control-plane** m9999:1: leads now"));
   EXPECT_THAT(part(report, "Timeline"), HasSubstr("48000 earlier events are omitted"));
   const auto alerts = part(report, "Alerts and delivery");
   EXPECT_THAT(alerts, HasSubstr("8000 earlier alerts are omitted"));
@@ -237,9 +234,9 @@ TEST(IncidentFirstStep, AWarningDoesNotAdviseOnAnOutage) {
   warning.kind = Kind::alert;
   warning.severity = Severity::warning;
   warning.evidence = {{"first_step", "Check the replica."}};
-  EXPECT_EQ(record.first_step({}), "Check the replica.");
+  EXPECT_EQ(record.first_step(), "Check the replica.");
   record.ongoing.emplace(record.ongoing.begin())->severity = Severity::critical;
-  EXPECT_EQ(record.first_step({}), "");
+  EXPECT_EQ(record.first_step(), "");
 }
 
 TEST(Report, DatesOldFiguresAndListsEachStepOnce) {

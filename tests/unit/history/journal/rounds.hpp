@@ -26,6 +26,19 @@ inline WallTime wall(int second) {
 /// A watch that gets the problems of each round from a verdict, as in the daemon.
 class JudgedWatch : public Watch {
  public:
+  JudgedWatch() { follow(verdict_); }
+
+  /// The problems and notes that have not ended, without the warnings of those that also page.
+  std::vector<ListedProblem> conditions() const {
+    std::vector<ListedProblem> out;
+    for (const auto& problem : problems()) {
+      if (std::ranges::contains(out, problem->id, &ListedProblem::id)) continue;
+      if (!problem->is_over && (problem->is_note || problem->severity > Severity::info))
+        out.push_back(*problem);
+    }
+    return out;
+  }
+
   std::vector<Event> on_round(const Round& round) {
     verdict_.on_round(round);
     return Watch::on_round(round, verdict_.problems_of(round.target));

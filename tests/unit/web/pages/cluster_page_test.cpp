@@ -4,6 +4,7 @@
 #include "daemon/core/model/requirements.hpp"
 #include "daemon/core/model/tuning.hpp"
 #include "daemon/web/pages/lists.hpp"
+#include "tests/unit/web/pages/listed_view.hpp"
 #include "tests/unit/web/pages/small_view.hpp"
 
 namespace qw::status::small {
@@ -112,7 +113,7 @@ TEST_F(ClusterPage, ASplitBrainIsTheHeadingAboveTwoRedTrees) {
   add_member("a:1", "");
   add_member("c:1", "");
   samples.add(kSplit, 1, {{"kind", "unfenced"}});
-  auto& split = view.conditions.emplace_back();
+  auto& split = add_problem(view);
   split.target = round()->target;
   split.kind = journal::Kind::split_brain;
   split.severity = journal::Severity::critical;
@@ -178,10 +179,11 @@ TEST_F(ClusterPage, DrawsEachMemberOnceWhateverItFollows) {
 
 TEST_F(ClusterPage, SaysThatReplayIsPaused) {
   add_member("a:1", "");
-  auto& paused = view.conditions.emplace_back();
+  auto& paused = add_problem(view);
   paused.target = round()->target;
   paused.kind = journal::Kind::replication;
   paused.severity = journal::Severity::info;
+  paused.is_note = true;
   paused.subject = "b:1";
   paused.text = "replay is paused";
   EXPECT_THAT(text("wrong"), HasSubstr("b:1: replay is paused"));
@@ -226,6 +228,21 @@ TEST_F(ClusterPage, AMeshShowsThePathsThatPeersMeasure) {
   add("n1", Outcome::succeeded, 0.004);
   add("n3", Outcome::lossy, 0.3);
   EXPECT_THAT(text("mesh"), ContainsRegex("ton1n3n1.* no replyn24ms! 30% lostRTT"));
+}
+
+TEST_F(ClusterPage, AMeshShowsLossInItsDirection) {
+  static constexpr MetricFamily kLoss{"quorumwatch_rtt_loss_ratio", MetricType::gauge, "x", "member method"};
+  static constexpr MetricFamily kProbes{"quorumwatch_rtt_loss_samples", MetricType::gauge, "x",
+                                        "member method"};
+  static constexpr MetricFamily kOneWay{"quorumwatch_rtt_loss_direction_ratio", MetricType::gauge, "x",
+                                        "member method direction"};
+  samples = RoundBuilder("nodes", "mesh");
+  facts.traits.own_host = "n1";
+  samples.add(kProbes, 500, {{"member", "n2"}, {"method", "stamp"}});
+  samples.add(kLoss, 0.2, {{"member", "n2"}, {"method", "stamp"}});
+  samples.add(kOneWay, 0, {{"member", "n2"}, {"method", "stamp"}, {"direction", "forward"}});
+  samples.add(kOneWay, 0.2, {{"member", "n2"}, {"method", "stamp"}, {"direction", "backward"}});
+  EXPECT_THAT(text("mesh"), HasSubstr("ton1n2n1repliesn2! 20% lostRTT"));
 }
 
 /// 30 nodes in three zones. Each node measures the next two, at 1ms within a zone and 20ms between zones.
@@ -302,14 +319,11 @@ TEST(ListPages, AWaitingAlertIsListedWithItsReasonAndFoundBySearch) {
   auto view = view_with({RoundBuilder("redis", "cache").add(kUp, 1, {{"member", "db-1:1"}}).build()});
   view.alerts.any_rules = true;
   view.alerts.built_in = {"QuorumwatchQuorumLost", "QuorumwatchReplicationLag"};
-  view.alerts.unsent.push_back({.name = "QuorumwatchReplicationLag",
-                                .severity = journal::Severity::warning,
-                                .target = {.system = "redis", .name = "cache"},
-                                .team = "",
-                                .since = kNoon,
-                                .text = "db-1:1 is 41 seconds behind.",
-                                .reason = "waiting: it has lasted 41 of 60 s"});
-  view.alerts.all_unsent = 1;
+  auto& lag = add_problem(view);
+  lag.alert = "QuorumwatchReplicationLag";
+  lag.target = {.system = "redis", .name = "cache"};
+  lag.text = "db-1:1 is 41 seconds behind.";
+  lag.why_unsent = "waiting: it has lasted 41 of 60 s";
   const auto found = [&view](const ListQuery& query) { return read_markup(list_page(view, query)).text; };
   EXPECT_THAT(found({.list = List::alerts}), AllOf(HasSubstr("41 of 60 s"), Not(HasSubstr("No alerts"))));
   EXPECT_THAT(found({.list = List::search, .text = "redis/cache"}),

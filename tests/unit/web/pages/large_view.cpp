@@ -7,13 +7,13 @@
 #include "daemon/web/pages/page.hpp"
 #include "daemon/web/pages/sections.hpp"
 #include "tests/unit/web/metrics/exposition.hpp"
+#include "tests/unit/web/pages/listed_view.hpp"
 
 namespace qw::status {
 namespace {
 
 using namespace std::chrono_literals;
 using journal::Change;
-using journal::Condition;
 using journal::Event;
 using journal::Kind;
 using journal::Severity;
@@ -60,13 +60,13 @@ View large_view() {
     maker.round.facts->unanswered.push_back(
         {.member = "m", .asked = {}, .error = Error(ErrorKind::timeout, "no answer within 2s")});
     rounds.push_back(maker.build());
-    Condition condition;
+    ListedProblem condition;
     condition.kind = Kind::election;
     condition.severity = Severity::critical;
     condition.target = rounds.back()->target;
     condition.text = "nobody leads, for 12 s";
     condition.since = kNow - 12min;
-    out.conditions.insert(out.conditions.end(), 3, condition);
+    for (int copy = 0; copy < 3; ++copy) add_problem(out, condition);
     out.causes.push_back({.host = fmt::format("10.1.{}.4", i),
                           .since = kNow - 12min,
                           .summary = fmt::format("Host 10.1.{}.4 is down or cut off.", i),

@@ -39,12 +39,12 @@ RoundPtr cluster(const TargetId& id, std::string_view unreachable_hosts = "") {
   return out.build();
 }
 
-journal::Condition& add_condition(View& view, const TargetId& target, Kind kind, std::string what,
-                                  std::string subject, std::string text) {
-  auto& out = view.conditions.emplace_back();
+ListedProblem& add_condition(View& view, const TargetId& target, Kind kind, std::string what,
+                             std::string subject, std::string text) {
+  auto& out = add_problem(view);
   out.target = target;
   out.kind = kind;
-  if (what == "no_leader") out.evidence = {{"impact", "outage"}};
+  if (what == "no_leader") out.impact = health::Impact::outage;
   out.what = std::move(what);
   out.subject = std::move(subject);
   out.text = std::move(text);
@@ -77,7 +77,33 @@ void add_incidents(View& view) {
   journal::IncidentIndex index;
   for (auto& cause : view.causes) cause.incident = cause.summary;
   for (const auto& event : journal::CauseWatch().on_causes(view.causes, kNoon)) index.take(event);
-  for (const auto& condition : view.conditions) index.take(beginning_of(condition));
+  const auto begin = [&index](const ListedProblem& problem) {
+    index.take({.at = problem.since,
+                .kind = problem.kind,
+                .change = journal::Change::began,
+                .severity = problem.severity,
+                .target = problem.target,
+                .subject = problem.subject,
+                .what = problem.what,
+                .text = problem.text,
+                .evidence = {{"impact", std::string(name(problem.impact))}}});
+  };
+  for (const auto& problem : view.problems) begin(*problem);
+  std::size_t number = 0;
+  for (const auto& alert : view.alerts.shown) {
+    auto labels = alert.labels;
+    if (alert.target.name.empty()) labels.set("cause", causes::name(view.causes.at(0).kind));
+    index.take({.at = kNoon,
+                .kind = Kind::alert,
+                .change = journal::Change::began,
+                .severity = alert.severity,
+                .target = alert.target,
+                .subject = alert.name + " " + std::to_string(++number),
+                .what = "firing",
+                .text = "firing",
+                .evidence = {{"alertname", alert.name}},
+                .labels = labels});
+  }
   view.incidents = index.open();
 }
 
@@ -122,8 +148,8 @@ TEST(CauseOnThePage, FoldsOnlyTheProblemsOfItsIncident) {
   auto view = dead_host();
   add_condition(view, kPostgres, Kind::consumer, "stopped", "jobs", "no consumer").severity =
       Severity::critical;
-  add_condition(view, kEtcd, Kind::election, "no_leader", "", "no known leader").evidence = {
-      {"impact", "blind"}};
+  add_condition(view, kEtcd, Kind::election, "no_leader", "", "no known leader").impact =
+      health::Impact::blind;
   add_incidents(view);
   EXPECT_THAT(visible_in(view, "part-wrong"),
               AllOf(HasSubstr("jobs: no consumer"), HasSubstr("Evidence, problems and alerts"),
@@ -175,7 +201,15 @@ TEST(TargetCard, StartsWithTheAlertThatMakesItCritical) {
   for (const auto* member : {"a", "b", "c", "d"})
     add_condition(view, kEtcd, Kind::replication, "lag", member, "behind");
   add_alert(view, "QuorumwatchDivergedWrites", kEtcd, "scope", "").severity = Severity::critical;
-  EXPECT_THAT(text_in(view, "part-wrong"), HasSubstr("etcd control Alert QuorumwatchDivergedWrites"));
+  EXPECT_THAT(text_in(view, "part-wrong"), HasSubstr("critical etcd controlQuorumwatchDivergedWrites.Since"));
+}
+
+TEST(TargetCard, APageAndItsWarningAreOneLine) {
+  auto view = view_with({cluster(kPostgres)});
+  add_condition(view, kPostgres, Kind::replication, "lag", "a:1", "5m behind, above 30s");
+  add_condition(view, kPostgres, Kind::replication, "lag", "a:1", "5m behind, above 4m").severity =
+      Severity::critical;
+  EXPECT_THAT(text_in(view, "part-wrong"), AllOf(HasSubstr("above 4m"), Not(HasSubstr("above 30s"))));
 }
 
 TEST(TargetCard, ASplitBrainComesBeforeItsLostWrites) {
@@ -206,7 +240,9 @@ TEST(TargetCard, TheOnlyCriticalProblemIsTheHeadline) {
 
 TEST(TargetCard, TheDaemonsOwnLoadMakesNoTargetUnhealthy) {
   auto view = view_with({cluster(kEtcd)});
-  add_condition(view, kEtcd, Kind::round_trip, "slow_self", "", "CPU-starved");
+  auto& note = add_condition(view, kEtcd, Kind::round_trip, "slow_self", "", "CPU-starved");
+  note.is_note = true;
+  note.severity = Severity::info;
   EXPECT_THAT(text_in(view, "part-wrong"), AllOf(StartsWith("✓ All targets are healthy."),
                                                  HasSubstr("Needs attentionetcd control CPU-starved")));
 }
@@ -293,8 +329,8 @@ TEST(HostGrid, ALargeInstallationShowsOnlyUnhealthyHostsAndTheirPeers) {
 
 TEST(IncidentCard, ShowsOneSentenceAndTheFirstStep) {
   auto view = view_with({cluster(kPostgres)});
-  add_condition(view, kPostgres, Kind::election, "no_leader", "", "no known leader. It was b:1")
-      .evidence.emplace_back("first_step", "Run `pg_isready`.");
+  add_condition(view, kPostgres, Kind::election, "no_leader", "", "no known leader. It was b:1").first_step =
+      "Run `pg_isready`.";
   add_incidents(view);
   EXPECT_THAT(visible_in(view, "part-wrong"),
               AllOf(HasSubstr("postgres orders: no leaderNo known leader.First step: Run pg_isready.Since"),
@@ -306,12 +342,14 @@ TEST(IncidentCard, TheSentenceAndTheFirstStepAreAboutTheSameTarget) {
   auto view = dead_host();
   auto& split = add_condition(view, kEtcd, Kind::split_brain, "unfenced", "", "two leaders");
   split.severity = Severity::critical;
-  split.evidence = {{"impact", "data"}, {"first_step", "Choose a side."}};
+  split.impact = health::Impact::data;
+  split.first_step = "Choose a side.";
   auto& outage = add_condition(view, kPostgres, Kind::election, "no_leader", "", "no known leader");
   outage.severity = Severity::critical;
   outage.since += std::chrono::seconds(20);
   add_incidents(view);
-  EXPECT_THAT(visible_in(view, "part-wrong"), HasSubstr("Two leaders.First step: Choose a side."));
+  EXPECT_THAT(visible_in(view, "part-wrong"),
+              HasSubstr("Two leaders.Host a is down or cut off.First step: Choose a side."));
 }
 
 TEST(HostGrid, JoinsTheLabelsOfOneMachine) {

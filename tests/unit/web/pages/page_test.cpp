@@ -13,13 +13,13 @@
 #include "daemon/web/pages/sections.hpp"
 #include "tests/support/cpp/in_order.hpp"
 #include "tests/support/cpp/sanitized.hpp"
+#include "tests/unit/web/pages/listed_view.hpp"
 #include "tests/unit/web/pages/markup.hpp"
 
 namespace qw::status {
 namespace {
 
 using journal::Change;
-using journal::Condition;
 using journal::Event;
 using journal::Kind;
 using journal::Severity;
@@ -88,12 +88,12 @@ RoundPtr etcd(std::string name = "control-plane") {
   return etcd.make();
 }
 
-Condition condition(TargetId target, Severity severity, std::string text) {
-  Condition out;
+ListedProblem condition(TargetId target, Severity severity, std::string text) {
+  ListedProblem out;
   out.kind = Kind::election;
   out.severity = severity;
   out.target = std::move(target);
-  out.what = "x";
+  out.what = text;
   out.text = std::move(text);
   out.since = kNow - minutes(12);
   return out;
@@ -111,7 +111,7 @@ Event event(WallTime at, Kind kind, Change change, TargetId target, std::string 
 }
 
 std::string section(const View& view, std::string_view id) {
-  for (const auto& one : sections(view)) {
+  for (const auto& one : sections(with_listed_alerts(view))) {
     if (one.id == id) return one.html;
   }
   return {};
@@ -142,11 +142,13 @@ TEST(WrongNow, SaysThatNothingIsWrong) {
 TEST(WrongNow, TheWorstTargetStandsFirstWithConditionsAndAlertsTogether) {
   auto view = view_of({etcd(), Maker("redis", "sessions").make()});
   const TargetId redis{"redis", "sessions"}, control{"etcd", "control-plane"};
-  view.conditions = {condition(control, Severity::warning, "no further voter may fail"),
-                     condition(redis, Severity::critical, "two leaders at once, both take writes"),
-                     condition(control, Severity::info, "this is no trouble")};
-  view.conditions[1].subject = "10.0.0.9:6379";
-  view.conditions[1].unknown_since = kNow - minutes(3);
+  add_problem(view, condition(control, Severity::warning, "no further voter may fail"));
+  auto& split =
+      add_problem(view, condition(redis, Severity::critical, "two leaders at once, both take writes"));
+  add_problem(view, condition(control, Severity::info, "this is no trouble"));
+  split.subject = "10.0.0.9:6379";
+  split.unknown_since = kNow - minutes(3);
+  split.alert = "QuorumwatchSplitBrain";
   AlertView alert;
   alert.name = "QuorumwatchSplitBrain";
   alert.severity = Severity::critical;
@@ -171,7 +173,8 @@ TEST(WrongNow, TheWorstTargetStandsFirstWithConditionsAndAlertsTogether) {
   EXPECT_HAS(text, "unknown since 09:30:34 (3m ago)");
   EXPECT_HAS(text, "Alert QuorumwatchSplitBrain firing since 09:22:34 (11m ago)");
   EXPECT_HAS(text, "quorumwatch itself");
-  EXPECT_HAS(text, "The loop stood still. Alert QuorumwatchLoopLag");
+  EXPECT_HAS(text, "The loop stood still.");
+  EXPECT_HAS(text, "Alert QuorumwatchLoopLag firing since");
   EXPECT_HAS(text, "No further voter may fail");
   EXPECT_HAS(text, "1 alert pending.");
   EXPECT_HAS_NOT(text, "this is no trouble");
@@ -195,15 +198,13 @@ TEST(WrongNow, SaysWhatAPersonShouldPutRightAndGivesNoAllClear) {
 TEST(WrongNow, WhatHasJustBegunStandsBeforeWhatIsOldAndAsSevere) {
   auto view = view_of({etcd()});
   const TargetId id{"etcd", "control-plane"}, other{"etcd", "other"};
-  for (int i = 0; i < 6; ++i)
-    view.conditions.push_back(condition(id, Severity::warning, fmt::format("old {}", i)));
-  view.conditions.push_back(condition(id, Severity::warning, "just begun"));
-  view.conditions.back().since = kNow;
+  for (int i = 0; i < 6; ++i) add_problem(view, condition(id, Severity::warning, fmt::format("old {}", i)));
+  add_problem(view, condition(id, Severity::warning, "just begun")).since = kNow;
   // Found a moment before, and the cause of it.
-  view.conditions.push_back(condition(id, Severity::warning, "it does not answer"));
-  view.conditions.back().kind = Kind::target;
-  view.conditions.back().since = kNow - seconds(2);
-  view.conditions.push_back(condition(other, Severity::warning, "something else"));
+  auto& unreachable = add_problem(view, condition(id, Severity::warning, "it does not answer"));
+  unreachable.kind = Kind::target;
+  unreachable.since = kNow - seconds(2);
+  add_problem(view, condition(other, Severity::warning, "something else"));
   const auto text = text_of(section(view, "part-wrong"));
   EXPECT_TRUE(appear_in_order(text, "Just begun", "Old "));
   EXPECT_TRUE(appear_in_order(text, "It does not answer", "Just begun"));
@@ -213,7 +214,7 @@ TEST(WrongNow, WhatHasJustBegunStandsBeforeWhatIsOldAndAsSevere) {
 TEST(WrongNow, AnAlertThatIsWorseThanAllConditionsSaysWhatItIsAbout) {
   auto view = view_of({etcd()});
   const TargetId id{"etcd", "control-plane"};
-  view.conditions = {condition(id, Severity::warning, "it reads, but less than comes in")};
+  auto& slow = add_problem(view, condition(id, Severity::warning, "it reads, but less than comes in"));
   AlertView alert;
   alert.name = "QuorumwatchMessagesLost";
   alert.severity = Severity::critical;
@@ -222,9 +223,10 @@ TEST(WrongNow, AnAlertThatIsWorseThanAllConditionsSaysWhatItIsAbout) {
   alert.description = "842 messages are lost.";
   alert.since = kNow - minutes(1);
   view.alerts.shown = {alert};
-  EXPECT_HAS(text_of(section(view, "part-wrong")), "842 messages are lost. Alert QuorumwatchMessagesLost");
-  view.conditions[0].severity = Severity::critical;
-  EXPECT_HAS_NOT(text_of(section(view, "part-wrong")), "842 messages are lost.");
+  EXPECT_TRUE(appear_in_order(text_of(section(view, "part-wrong")), "842 messages are lost.", "It reads"));
+  slow.severity = Severity::critical;
+  EXPECT_HAS(text_of(section(view, "part-wrong")), "842 messages are lost.")
+      << "another page does not hide it";
 }
 
 TEST(WrongNow, AlertsOfOneNameAreOneLine) {
@@ -240,11 +242,8 @@ TEST(WrongNow, AlertsOfOneNameAreOneLine) {
     view.alerts.shown.push_back(alert);
   }
   const auto text = text_of(section(view, "part-wrong"));
-  EXPECT_HAS(
-      text,
-      "The clock of m3 was set. Alert QuorumwatchClockStepped firing since 09:32:34 (1m ago), and 3 more "
-      "with this name");
-  EXPECT_HAS_NOT(text, "The clock of m1");
+  EXPECT_HAS(text, "Alert QuorumwatchClockStepped firing since 09:32:34 (1m ago), and 3 more with this name");
+  EXPECT_TRUE(appear_in_order(text, "The clock of m3", "The clock of m1"));
 }
 
 TEST(WrongNow, WhatHasJustHappenedStandsThereUntilItIsOld) {
@@ -323,13 +322,13 @@ TEST(Behind, TheOverviewNamesALaggingReplicaBeforeItIsAProblem) {
   redis.samples.add(kLinkUp, 1, {{"member", "slow"}});
   auto view = view_of({redis.make()});
   EXPECT_HAS(text_of(section(view, "part-wrong")), "1 replica is lagging: redis sessions slow.");
-  auto paused = condition({"redis", "sessions"}, Severity::info, "its replay was paused by somebody");
+  auto& paused = add_problem(
+      view, condition({"redis", "sessions"}, Severity::info, "its replay was paused by somebody"));
   paused.kind = Kind::replication;
   paused.subject = "slow";
-  view.conditions = {paused};
   EXPECT_HAS(text_of(section(view, "part-wrong")),
              "1 replica is lagging: redis sessions slow: its replay was paused by somebody.");
-  view.conditions[0].severity = Severity::warning;
+  paused.severity = Severity::warning;
   EXPECT_HAS_NOT(text_of(section(view, "part-wrong")), "1 replica is lagging") << "it is told as a trouble";
   EXPECT_HAS(text_of(section(view, "part-targets")), "\xE2\x96\xB2 30s");
 }
@@ -482,8 +481,8 @@ TEST(TargetPage, ShowsItsFactsSamplesAndItsOwnTimeline) {
   events->push_back(event(kNow, Kind::daemon, Change::happened, round->target, "", "mine"));
   events->push_back(event(kNow, Kind::daemon, Change::happened, TargetId{"etcd", "other"}, "", "not mine"));
   view.events = events;
-  view.conditions = {condition(round->target, Severity::critical, "nobody leads"),
-                     condition({"etcd", "other"}, Severity::critical, "not this one")};
+  add_problem(view, condition(round->target, Severity::critical, "nobody leads"));
+  add_problem(view, condition({"etcd", "other"}, Severity::critical, "not this one"));
   const auto text = text_of(target_page(view, *round)) + text_of(target_page(view, *round, {.raw = true}));
   EXPECT_HAS(text, "Nobody leads since");
   EXPECT_HAS(text, "m1leader18446744073709551615none");
@@ -541,8 +540,7 @@ View hostile_view(const std::string& bad) {
   maker.samples.add(kOffset, 1, {member, {"source", "all"}});
   const auto round = maker.make();
   auto view = view_of({round});
-  view.conditions = {condition(round->target, Severity::critical, bad)};
-  view.conditions[0].subject = bad;
+  add_problem(view, condition(round->target, Severity::critical, bad)).subject = bad;
   AlertView alert;
   alert.name = alert.summary = alert.description = alert.runbook_url = bad;
   alert.firing = true;

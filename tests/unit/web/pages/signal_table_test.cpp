@@ -40,12 +40,34 @@ TEST(SignalTable, ShowsTheWorstValueAndTakesItsStateFromTheVerdict) {
   EXPECT_EQ(std::tie(lag.value, lag.note), std::tuple("15m", "y"));
   EXPECT_EQ(lag.severity, journal::Severity::info);
 
-  auto& condition = view.conditions.emplace_back();
+  auto& condition = add_problem(view);
   condition.target = view.snapshot->rounds[0]->target;
   condition.kind = journal::Kind::replication;
   condition.severity = journal::Severity::critical;
   EXPECT_EQ(cell_of(view, SignalId::replication_lag).severity, journal::Severity::critical);
   EXPECT_EQ(cell_of(view, SignalId::clock_skew).severity, journal::Severity::info);
+
+  condition.what = "lag";
+  condition.labels = {{"member", "y:1"}};
+  condition.recovered_since = kNoon;
+  EXPECT_EQ(cell_of(view, SignalId::replication_lag).note, "y") << "a problem does not displace the name";
+  EXPECT_EQ(cell_of(view, SignalId::replication_lag).problem, "replication lag (no longer observed)");
+}
+
+TEST(SignalCells, CountTheElectionsFromBeforeARestart) {
+  static constexpr auto kElections = gauge_named("quorumwatch_leader_elections_total");
+  auto view =
+      view_with({RoundBuilder("etcd", "control").add(kElections, 0, {{"cause", "unplanned"}}).build()});
+  journal::Event election;
+  election.kind = journal::Kind::election;
+  election.target = {.system = "etcd", .name = "control"};
+  election.what = "unplanned";
+  election.evidence = {{"elections", "3"}};
+  std::vector events(3, election);
+  events[0].at = kNoon - std::chrono::hours(1);
+  events[1].at = events[2].at = kNoon - std::chrono::minutes(5);
+  view.events = std::make_shared<const std::vector<journal::Event>>(events);
+  EXPECT_EQ(cell_of(view, SignalId::leader_elections).value, "6");
 }
 
 TEST(SignalTable, DistinguishesBlankNotMeasuredAndUnknown) {
@@ -134,7 +156,7 @@ TEST(SignalTable, OfFiveHundredTargetsTheUnhealthyOneIsFirst) {
     rounds.push_back(
         RoundBuilder("redis", fmt::format("cache-{}", i)).add(kTableLag, 0, {{"member", "x:1"}}).build());
   auto view = view_with(rounds);
-  view.conditions.emplace_back().target = rounds.back()->target;
+  add_problem(view).target = rounds.back()->target;
   const auto html = html_in(view, "part-targets");
   EXPECT_TRUE(appear_in_order(html, "cache-599", "cache-100"));
   EXPECT_THAT(html, HasSubstr("Show all 500 targets"));

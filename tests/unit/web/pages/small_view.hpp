@@ -9,6 +9,7 @@
 
 #include "daemon/web/pages/page.hpp"
 #include "tests/unit/web/metrics/exposition.hpp"
+#include "tests/unit/web/pages/listed_view.hpp"
 #include "tests/unit/web/pages/markup.hpp"
 
 /// Builds views of a few rounds, and reads their sections.
@@ -32,7 +33,7 @@ inline View view_with(std::vector<RoundPtr> rounds) {
 }
 
 inline std::string html_in(const View& view, std::string_view id) {
-  for (auto& section : sections(view)) {
+  for (auto& section : sections(with_listed_alerts(view))) {
     if (section.id != id) continue;
     EXPECT_THAT(read_markup(section.html).problems, testing::IsEmpty());
     return std::move(section.html);

@@ -79,7 +79,9 @@ TEST(AffectedPartitions, AreNamedInTheApi) {
 }
 
 TEST(AffectedPartitions, AreNamedInTheJournal) {
+  const health::Verdict verdict;
   journal::Watch watch;
+  watch.follow(verdict);
   EXPECT_THAT(watch.on_round(round_with_late_group(ConsumerStatus::stalled), {}).at(0).text,
               EndsWith("; stalled partitions 1, 5 owned by stuck on 10.0.0.7"));
 }

@@ -18,16 +18,16 @@ class LivePageTest : public ::testing::Test {
   }
   status::View view() {
     status::View out;
-    out.conditions = conditions_;
+    out.problems = problems_;
     return out;
   }
   void break_it(std::string text) {
-    journal::Condition condition;
+    journal::ListedProblem condition;
     condition.severity = journal::Severity::critical;
     condition.target = {.system = "etcd", .name = "control-plane"};
     condition.text = std::move(text);
     condition.since = SystemClock().wall();
-    conditions_ = {condition};
+    problems_ = {std::make_shared<const journal::ListedProblem>(condition)};
   }
   template <class T>
   T wait(Task<T> task) {
@@ -67,7 +67,7 @@ class LivePageTest : public ::testing::Test {
                           [](std::string_view, const std::string& what) { ADD_FAILURE() << what; }};
   store::Store store_{store::Store::Options()};
   async::WorkerPool pool_{1};
-  std::vector<journal::Condition> conditions_;
+  journal::ProblemList problems_;
   LivePage live_{store_, pool_, [this] { return view(); }};
 };
 

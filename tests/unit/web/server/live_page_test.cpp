@@ -114,6 +114,17 @@ TEST_F(LivePageTest, ThereAreSoManyStreamsAndNoMore) {
   EXPECT_EQ(wait(streams[0]->next()), nullptr);
 }
 
+TEST_F(LivePageTest, TheViewersOfATargetShareOnePageUntilSomethingChanges) {
+  const TargetId id{"etcd", "control-plane"};
+  const auto first = wait(live_.target(id, {}, false));
+  EXPECT_EQ(wait(live_.target(id, {}, false)), first);
+  publish("etcd", "control-plane");
+  EXPECT_NE(wait(live_.target(id, {}, false)), first);
+  break_it("no leader");
+  live_.hurry();
+  EXPECT_TRUE(wait(live_.target(id, {}, false))->contains("No leader"));
+}
+
 TEST_F(LivePageTest, ATargetHasAPageUntilItIsForgotten) {
   const TargetId id{"etcd", "control-plane"};
   EXPECT_NE(wait(live_.target(id, {}, false))->find("control-plane"), std::string::npos);
