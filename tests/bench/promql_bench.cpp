@@ -8,7 +8,7 @@
 
 #include "daemon/alerting/promql/evaluator.hpp"
 #include "daemon/alerting/promql/parser.hpp"
-#include "daemon/alerting/promql/selection_cache.hpp"
+#include "tests/bench/gather.hpp"
 #include "tests/support/promql/memory_source.hpp"
 
 namespace {
@@ -62,8 +62,9 @@ void cycle(benchmark::State& state) {
   const auto source = made_source(static_cast<int>(state.range(0)));
   const auto rules = made_rules(200);
   for (auto _ : state) {
-    const qw::promql::SelectionCache cache(source);
+    qw::promql::Gathered cache;
     for (const auto& rule : rules) {
+      gather_missing(*rule, source, kNow, cache);
       const auto answer = qw::promql::evaluate(*rule, cache, kNow, {});
       benchmark::DoNotOptimize(answer);
     }
@@ -87,7 +88,8 @@ BENCHMARK(control)->Name("control: the newest values added up")->Arg(10'000)->Un
 void one(benchmark::State& state, const char* text) {
   const auto source = made_source(10'000);
   const auto expr = std::move(*qw::promql::parse(text));
-  const qw::promql::SelectionCache cache(source);
+  qw::promql::Gathered cache;
+  gather_missing(*expr, source, kNow, cache);
   for (auto _ : state) {
     const auto answer = qw::promql::evaluate(*expr, cache, kNow, {});
     benchmark::DoNotOptimize(answer);

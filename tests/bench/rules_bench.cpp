@@ -15,9 +15,9 @@
 #include <string>
 #include <vector>
 
-#include "daemon/alerting/promql/selection_cache.hpp"
 #include "daemon/alerting/promql/store_source.hpp"
 #include "daemon/alerting/rules/rule_engine.hpp"
+#include "tests/bench/gather.hpp"
 
 namespace qw {
 namespace {
@@ -190,7 +190,8 @@ void engine_cycle(benchmark::State& state) {
       state.ResumeTiming();
     }
     const promql::StoreSource source(world.index, Nanoseconds(0));
-    const promql::SelectionCache cache(source);
+    promql::Gathered cache;
+    for (const auto& rule : group.group().rules) gather_missing(*rule->expr, source, at, cache);
     const auto output = group.evaluate(cache, at, {});
     auto round = std::make_shared<Round>();
     round->target = {.system = "", .name = "r.yml;g"};

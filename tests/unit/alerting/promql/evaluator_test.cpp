@@ -10,7 +10,6 @@
 
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/promql/printer.hpp"
-#include "daemon/alerting/promql/selection_cache.hpp"
 #include "daemon/alerting/promql/table.hpp"
 #include "daemon/core/series/store.hpp"
 #include "tests/support/promql/memory_source.hpp"
@@ -257,20 +256,6 @@ TEST(PromqlEvaluator, ReachIsHowFarItLooksBack) {
   EXPECT_EQ(back("a offset -1h"), 0);
   EXPECT_THAT(reaches(*parsed("rate(a[1h]) / a + count({b='c'})"), {}),
               testing::ElementsAre(testing::Pair("", 5 * kMinute), testing::Pair("a", 60 * kMinute)));
-}
-
-TEST(SelectionCache, AsksForTheSameOnlyOnce) {
-  const auto data = made_source();
-  const CountingSource source(data);
-  const SelectionCache cache(source);
-  const auto first = instant("sum(a) / count(a)", cache);
-  EXPECT_EQ(source.asked, 1);
-  EXPECT_EQ(instant("sum(a) / count(a)", cache), first);
-  EXPECT_EQ(source.asked, 1);
-  instant("sum(a{i=\"1\"})", cache);
-  instant("sum(a{i!=\"1\"})", cache);
-  instant("rate(a[5m])", cache);
-  EXPECT_EQ(source.asked, 4);
 }
 
 TEST(SeriesLabels, HashIsOfWhatIsThere) {
