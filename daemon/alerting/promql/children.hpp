@@ -28,4 +28,11 @@ inline std::vector<const Expr*> children(const Expr& expr) {
   return out;
 }
 
+/// The expression inside all parentheses.
+inline const Expr& unwrapped(const Expr& expr) {
+  const Expr* inner = &expr;
+  while (const auto* const paren = std::get_if<Paren>(&inner->node)) inner = paren->expr.get();
+  return *inner;
+}
+
 }  // namespace qw::promql

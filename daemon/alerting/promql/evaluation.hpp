@@ -7,6 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "daemon/alerting/promql/children.hpp"
 #include "daemon/alerting/promql/evaluator.hpp"
 #include "daemon/alerting/promql/functions.hpp"
 #include "daemon/alerting/promql/table.hpp"
@@ -65,8 +66,6 @@ Source::Need need_of(const VectorSelector& selector, const Grid& grid);
 
 /// Whether the value is the same at all instants, so that one evaluation is enough.
 bool is_step_invariant(const Expr& expr);
-/// The expression inside all parentheses.
-const Expr& unwrapped(const Expr& expr);
 
 class Evaluation {
  public:

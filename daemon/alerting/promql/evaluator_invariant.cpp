@@ -55,10 +55,4 @@ bool is_step_invariant(const Expr& expr) {
   return std::visit(IsInvariant(), expr.node);
 }
 
-const Expr& unwrapped(const Expr& expr) {
-  const Expr* inner = &expr;
-  while (const auto* const paren = std::get_if<Paren>(&inner->node)) inner = paren->expr.get();
-  return *inner;
-}
-
 }  // namespace qw::promql

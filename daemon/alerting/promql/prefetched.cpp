@@ -3,54 +3,29 @@
 #include <string>
 #include <utility>
 
+#include "daemon/alerting/promql/children.hpp"
 #include "daemon/alerting/promql/evaluation.hpp"
 #include "daemon/core/model/labels.hpp"
 
 namespace qw::promql {
 namespace {
 
-/// Walks over the selectors below an expression with the instants at which each is looked at.
+/// Visits the selectors below an expression, with the interval of points that each needs on this grid.
 template <class Visit>
-class Walk {
- public:
-  Walk(const Clockwork& clockwork, const Options& options, Visit visit)
-      : clockwork_(clockwork), options_(options), visit_(std::move(visit)) {}
-
-  void expr(const Expr& node, const Grid& grid) {
-    std::visit([&](const auto& inner) { this->node(inner, grid); }, node.node);
+// NOLINTNEXTLINE(misc-no-recursion): the parser limits the depth
+void walk(const Expr& expr, const Grid& grid, const Clockwork& clockwork, const Options& options,
+          const Visit& visit) {
+  if (const auto* vector = std::get_if<VectorSelector>(&expr.node)) {
+    visit(*vector, clockwork.interval(*vector, options.lookback, grid), need_of(*vector, grid));
+  } else if (const auto* matrix = std::get_if<MatrixSelector>(&expr.node)) {
+    visit(matrix->selector, clockwork.interval(matrix->selector, matrix->range, grid), Source::Need::all);
+  } else if (const auto* subquery = std::get_if<Subquery>(&expr.node)) {
+    if (const auto inner = clockwork.grid_of(*subquery, options.default_step, grid))
+      walk(*subquery->expr, *inner, clockwork, options, visit);
+  } else {
+    for (const auto* child : children(expr)) walk(*child, grid, clockwork, options, visit);
   }
-
- private:
-  void node(const Number& /*node*/, const Grid& /*grid*/) {}
-  void node(const String& /*node*/, const Grid& /*grid*/) {}
-  void node(const VectorSelector& node, const Grid& grid) {
-    visit_(node, clockwork_.interval(node, options_.lookback, grid), need_of(node, grid));
-  }
-  void node(const MatrixSelector& node, const Grid& grid) {
-    visit_(node.selector, clockwork_.interval(node.selector, node.range, grid), Source::Need::all);
-  }
-  void node(const Subquery& node, const Grid& grid) {
-    const auto inner = clockwork_.grid_of(node, options_.default_step, grid);
-    if (inner) expr(*node.expr, *inner);
-  }
-  void node(const Paren& node, const Grid& grid) { expr(*node.expr, grid); }
-  void node(const Unary& node, const Grid& grid) { expr(*node.expr, grid); }
-  void node(const Binary& node, const Grid& grid) {
-    expr(*node.left, grid);
-    expr(*node.right, grid);
-  }
-  void node(const Aggregate& node, const Grid& grid) {
-    expr(*node.expr, grid);
-    if (node.parameter) expr(*node.parameter, grid);
-  }
-  void node(const Call& node, const Grid& grid) {
-    for (const auto& argument : node.arguments) expr(*argument, grid);
-  }
-
-  const Clockwork& clockwork_;
-  const Options& options_;
-  Visit visit_;
-};
+}
 
 Grid grid_of(Times times) {
   if (times.step <= 0 || times.end <= times.start) return {.start = times.start};
@@ -69,9 +44,7 @@ bool same(std::span<const store::Matcher> a, std::span<const store::Matcher> b) 
 
 struct Prefetched::Impl {
   struct Entry {
-    std::vector<store::Matcher> matchers;
-    Interval interval;
-    Need need;
+    Ask ask;
     Selection selection;
   };
   std::vector<Entry> entries;
@@ -83,20 +56,15 @@ std::vector<Ask> asks_of(const Expr& expr, Times times, const Options& options) 
   const auto note = [&out](const VectorSelector& selector, Interval interval, Source::Need need) {
     out.push_back({.matchers = selector.matchers, .from = interval.from, .to = interval.to, .need = need});
   };
-  Walk(clockwork, options, note).expr(expr, grid_of(times));
+  walk(expr, grid_of(times), clockwork, options, note);
   return out;
 }
 
 Prefetched::Prefetched(const Expr& expr, const Source& source, Times times, const Options& options) {
   auto impl = std::make_shared<Impl>();
-  const Clockwork clockwork(times, options);
-  const auto fetch = [&](const VectorSelector& selector, Interval interval, Need need) {
-    impl->entries.push_back({.matchers = selector.matchers,
-                             .interval = interval,
-                             .need = need,
-                             .selection = source.fetch(selector.matchers, interval.from, interval.to, need)});
-  };
-  Walk(clockwork, options, fetch).expr(expr, grid_of(times));
+  for (const auto& ask : asks_of(expr, times, options))
+    impl->entries.push_back(
+        {.ask = ask, .selection = source.fetch(ask.matchers, ask.from, ask.to, ask.need)});
   impl_ = std::move(impl);
 }
 
@@ -107,11 +75,10 @@ std::vector<Source::Series> Prefetched::select(std::span<const store::Matcher> m
 
 Source::Selection Prefetched::fetch(std::span<const store::Matcher> matchers, Millis from, Millis to,
                                     Need need) const {
-  for (const auto& entry : impl_->entries) {
-    if (entry.interval.from == from && entry.interval.to == to &&
-        (entry.need == need || entry.need == Need::all) && same(entry.matchers, matchers)) {
-      return entry.selection;
-    }
+  for (const auto& [ask, selection] : impl_->entries) {
+    if (ask.from == from && ask.to == to && (ask.need == need || ask.need == Need::all) &&
+        same(ask.matchers, matchers))
+      return selection;
   }
   return std::make_shared<const std::vector<Series>>();
 }
@@ -137,7 +104,7 @@ std::map<std::string, Millis> reaches(const Expr& expr, const Options& options) 
     auto& furthest = out[named == selector.matchers.end() ? "" : named->value];
     furthest = std::max(furthest, kNow - interval.from + (options.closed_ranges ? 0 : 1));
   };
-  Walk(clockwork, options, look).expr(expr, {.start = kNow});
+  walk(expr, {.start = kNow}, clockwork, options, look);
   return out;
 }
 

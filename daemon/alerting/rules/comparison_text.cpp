@@ -6,6 +6,7 @@
 #include <cmath>
 #include <utility>
 
+#include "daemon/alerting/promql/children.hpp"
 #include "daemon/alerting/promql/printer.hpp"
 #include "daemon/alerting/rules/selectors.hpp"
 #include "daemon/core/base/duration.hpp"

@@ -5,6 +5,8 @@
 #include <map>
 #include <utility>
 
+#include "daemon/alerting/promql/children.hpp"
+#include "daemon/alerting/promql/evaluation.hpp"
 #include "daemon/alerting/promql/functions.hpp"
 
 namespace qw::rules {
@@ -159,26 +161,7 @@ class ComparisonFinder {
 }  // namespace
 
 bool Comparison::is_met() const {
-  if (!limit) return false;
-  switch (op) {
-    case BinaryOp::eq:
-      return value == *limit;
-    case BinaryOp::ne:
-      return value != *limit;
-    case BinaryOp::lt:
-      return value < *limit;
-    case BinaryOp::le:
-      return value <= *limit;
-    case BinaryOp::ge:
-      return value >= *limit;
-    default:
-      return value > *limit;
-  }
-}
-
-const promql::Expr& unwrapped(const promql::Expr& expr) {
-  const auto* const paren = std::get_if<promql::Paren>(&expr.node);
-  return paren != nullptr ? unwrapped(*paren->expr) : expr;
+  return limit && promql::compare(op, value, *limit);
 }
 
 Comparisons find_comparisons(const promql::Expr& expr, const promql::Source& source,

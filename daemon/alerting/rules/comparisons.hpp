@@ -35,7 +35,4 @@ struct Comparisons {
 Comparisons find_comparisons(const promql::Expr& expr, const promql::Source& source,
                              const ExplainContext& context);
 
-/// Without the parentheses around it.
-const promql::Expr& unwrapped(const promql::Expr& expr);
-
 }  // namespace qw::rules

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "daemon/alerting/promql/children.hpp"
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/rules/selectors.hpp"
 #include "daemon/core/base/text.hpp"
@@ -132,16 +133,10 @@ void add_made_labels(const Expr& expr, std::vector<std::string>& out) {
     const auto id = call->function->id;
     if (id == promql::FunctionId::label_replace || id == promql::FunctionId::label_join)
       note(*call->arguments[1]);
-    for (const auto& argument : call->arguments) add_made_labels(*argument, out);
   } else if (const auto* aggregate = std::get_if<promql::Aggregate>(&expr.node)) {
     if (aggregate->op == promql::AggregateOp::count_values) note(*aggregate->parameter);
-    add_made_labels(*aggregate->expr, out);
-  } else if (const auto* binary = std::get_if<promql::Binary>(&expr.node)) {
-    add_made_labels(*binary->left, out);
-    add_made_labels(*binary->right, out);
-  } else if (const auto* paren = std::get_if<promql::Paren>(&expr.node)) {
-    add_made_labels(*paren->expr, out);
   }
+  for (const auto* child : promql::children(expr)) add_made_labels(*child, out);
 }
 
 class Checker {

@@ -36,7 +36,7 @@ SeenTarget::Update SeenTarget::observe(const Round& round, Millis now) {
                              seen.unreachable != coverage.unreachable;
   out.changed = out.reachability_changed || seen != coverage;
   coverage = std::move(seen);
-  if (layout && layout == round.layout.get()) return out;
+  if (layout && layout == round.layout) return out;
   auto now_there = names_of(round);
   if (round.success) {
     names = now_there;
@@ -44,8 +44,7 @@ SeenTarget::Update SeenTarget::observe(const Round& round, Millis now) {
     // Rules that read the metrics missing from a failed round must still be evaluated.
     now_there->insert(names->begin(), names->end());
   }
-  layout = round.layout.get();
-  kept = round.layout;
+  layout = round.layout;
   out.changed = true;
   out.names = std::move(now_there);
   return out;

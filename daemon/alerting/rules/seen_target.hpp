@@ -16,8 +16,7 @@ struct SeenTarget {
   Coverage coverage;
   std::shared_ptr<const Names> names;  ///< metrics of the last good round; null: there was none
   std::optional<Millis> watched_since;
-  const PageLayout* layout = nullptr;  ///< of which `names` are; compared, never followed
-  PageLayoutPtr kept;
+  PageLayoutPtr layout;  ///< of the round from which `names` were read
 
   struct Update {
     bool reachability_changed = false;  ///< of the target or a member; also set in the first round

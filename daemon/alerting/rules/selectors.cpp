@@ -122,9 +122,7 @@ Millis longest_threshold(const Expr& expr) {
   static constexpr double kDay = 86'400;
   double longest = 0;
   const auto compare = [&longest](const Expr& duration, const Expr& limit) {
-    const auto* inner = &limit;
-    while (const auto* paren = std::get_if<promql::Paren>(&inner->node)) inner = paren->expr.get();
-    const auto* number = std::get_if<promql::Number>(&inner->node);
+    const auto* number = std::get_if<promql::Number>(&promql::unwrapped(limit).node);
     const auto selectors = selectors_of(duration);
     const bool lasts =
         std::ranges::any_of(selectors, [](const RuleSelector& one) { return is_duration(one.name()); });

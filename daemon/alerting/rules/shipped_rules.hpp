@@ -6,11 +6,9 @@ namespace qw::rules {
 
 /// Undoes what dashboards/alerts/generate has written for Prometheus:
 /// * The rule of one of the verdict's alerts gets its `codes`, so the daemon does not evaluate it. A copy
-/// with
-///   another expression, severity or `for` stays an ordinary rule.
+///   with another expression, severity or `for` stays an ordinary rule.
 /// * The label `fault` is removed. The daemon and `quorumwatch rules` derive it after the overrides, under
-/// the
-///   name in `alerting.group_label`.
+///   the name in `alerting.group_label`.
 void recognize_shipped_rules(RuleGroup& group);
 
 }  // namespace qw::rules
