@@ -5,6 +5,7 @@
 
 #include "daemon/core/base/node_name.hpp"
 #include "probes/common/connections/name_lookups.hpp"
+#include "probes/common/members/departed_replicas.hpp"
 #include "probes/common/service/remembered_histories.hpp"
 #include "probes/member_nodes.hpp"
 #include "probes/mesh_round_trips.hpp"
@@ -42,6 +43,7 @@ Result<std::unique_ptr<probes::Probe>> make_probe(const config::TargetConfig& ta
   if (!probe) return probe;
   probe = probes::with_member_nodes(std::move(*probe), context);
   probe = probes::with_mesh_round_trips(std::move(*probe), context);
+  probe = probes::with_departed_replicas(std::move(*probe), context);
   return probes::with_name_lookups(probes::with_remembered_histories(std::move(*probe), context), context);
 }
 

@@ -46,7 +46,6 @@ void Judgement::observe(const Facts& facts) {
   resets_.observe(facts);
   divergence_.observe(facts);
   limits_.observe(facts);
-  departed_replicas_.observe(facts);
 }
 
 void Judgement::keep_only(const MemberNames& members) {
@@ -103,7 +102,6 @@ void Judgement::add_gaps(std::vector<Warning>& into) const {
   backlogs_.add_gaps(into);
   round_trips_.add_gaps(into);
   clocks_.add_gaps(into);
-  departed_replicas_.add_gaps(into);
   into.insert(into.end(), names_.hints().begin(), names_.hints().end());
 }
 

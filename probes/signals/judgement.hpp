@@ -8,7 +8,6 @@
 #include "probes/signals/clock/clock.hpp"
 #include "probes/signals/consumers/backlogs.hpp"
 #include "probes/signals/consumers/consumer_lag.hpp"
-#include "probes/signals/coverage/departed_replicas.hpp"
 #include "probes/signals/leadership/peer_contacts.hpp"
 #include "probes/signals/locks/lock_claims.hpp"
 #include "probes/signals/membership/cluster_views.hpp"
@@ -82,7 +81,6 @@ class Judgement {
   Resets resets_;
   Divergence divergence_;
   Limits limits_;
-  DepartedReplicas departed_replicas_;
   bool first_poll_ = true;
 };
 
