@@ -306,6 +306,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
         same_(options.member_names(), options.access.found),
         replication_(options.member_names(), options.never_primary, context.memory),
         service_(options.member_names(), options.never_primary, options.read_check, context.memory),
+        bookmarks_(context, "waiting inserts"),
         write_check_(context, options.write_check),
         connection_check_(
             context, ConnectionCheck::pace(options.access.tls.enabled),
@@ -343,7 +344,11 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
   }
 
   Task<void> check_service(std::span<const MysqlAnswer> answers, Facts& into, SteadyTime deadline) override {
+    const bool has_just_loaded = co_await bookmarks_.load();
+    if (has_just_loaded) service_.restore(bookmarks_.values());
     service_.add_facts(answers, into);
+    bookmarks_.values() = service_.bookmarks();
+    bookmarks_.save(into);
     add_unlisted_mysql_voters(answers, size(), into);
     // The gate must not take two addresses of one server for two primaries.
     same_.join(into);
@@ -394,6 +399,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
   Balancers balancers_;
   MysqlReplication replication_;
   MysqlService service_;
+  Bookmarks bookmarks_;
   WriteCheck write_check_;
   ConnectionCheck connection_check_;
   ProbeMemory::ByMember<MysqlPolledServer> polled_;

@@ -1,9 +1,12 @@
 #include "probes/systems/mysql/mysql_blocked_inserts.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 #include "daemon/core/base/text.hpp"
 
@@ -32,11 +35,17 @@ void MysqlBlockedInserts::observe(const MysqlAnswer& answer, Facts& into) {
   if (!now) return;
   const auto last = std::exchange(last_, now).value_or(*now);
   if (now->changes != last.changes || before_.threads == 0) before_ = last;
+  const auto standstill = std::exchange(standstill_, std::nullopt);
+  if (standstill && standstill->changes == now->changes) before_ = *standstill;
   const auto waiting = std::min((now->statements - before_.statements) - (now->rows - before_.rows),
                                 now->threads - before_.threads);
   if (waiting <= 0) {
     before_ = *now;
     return;
+  }
+  if (now->changes == last.changes) {
+    standstill_ = before_;
+    standstill_->changes = now->changes;
   }
   into.pending_work.push_back({.member = answer.member,
                                .asked = answer.times,
@@ -45,6 +54,24 @@ void MysqlBlockedInserts::observe(const MysqlAnswer& answer, Facts& into) {
                                .waiting = static_cast<std::uint64_t>(waiting),
                                .progress = std::to_string(now->changes),
                                .may_be_routine = true});
+}
+
+std::string MysqlBlockedInserts::bookmark() const {
+  if (!standstill_) return "";
+  return fmt::format("{},{},{},{}", standstill_->statements, standstill_->rows, standstill_->changes,
+                     standstill_->threads);
+}
+
+void MysqlBlockedInserts::restore(std::string_view bookmark) {
+  std::vector<std::int64_t> numbers;
+  for (const auto field : split(bookmark, ',')) {
+    const auto number = parse_int64(field);
+    // The limit keeps the differences in range.
+    if (!number || *number < 0 || *number > std::int64_t{1} << 60U) return;
+    numbers.push_back(*number);
+  }
+  if (numbers.size() != 4) return;
+  standstill_ = {.statements = numbers[0], .rows = numbers[1], .changes = numbers[2], .threads = numbers[3]};
 }
 
 }  // namespace qw::probes

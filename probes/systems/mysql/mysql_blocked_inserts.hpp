@@ -1,6 +1,8 @@
 #pragma once
 #include <cstdint>
 #include <optional>
+#include <string>
+#include <string_view>
 
 #include "probes/systems/mysql/mysql_state.hpp"
 
@@ -14,6 +16,10 @@ class MysqlBlockedInserts {
  public:
   /// Call it with each response of a primary.
   void observe(const MysqlAnswer& answer, Facts& into);
+  /// What a restarted daemon needs to count the clients that are already waiting. Empty if none waits.
+  std::string bookmark() const;
+  /// The next response continues from `bookmark`, unless the server has changed a row since.
+  void restore(std::string_view bookmark);
 
  private:
   struct Counters {
@@ -26,6 +32,8 @@ class MysqlBlockedInserts {
 
   std::optional<Counters> last_;
   Counters before_;  ///< before the clients began to wait
+  /// `before_` with the current `changes`, while clients wait and no row changes.
+  std::optional<Counters> standstill_;
 };
 
 }  // namespace qw::probes

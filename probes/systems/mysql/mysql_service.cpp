@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/managed_services.hpp"
 #include "probes/common/service/check_result.hpp"
@@ -75,6 +76,22 @@ MysqlService::MysqlService(const std::vector<std::string>& members, std::vector<
       read_check_(read_check),
       servers_(memory.keep_each<Server>(members)),
       read_only_(memory.keep<MysqlReadOnly>()) {}
+
+Bookmarks::Values MysqlService::bookmarks() const {
+  Bookmarks::Values values;
+  for (const auto& [member, server] : servers_) {
+    if (auto bookmark = server->inserts.bookmark(); !bookmark.empty())
+      values.emplace(percent_encode(member), std::move(bookmark));
+  }
+  return values;
+}
+
+void MysqlService::restore(const Bookmarks::Values& values) {
+  for (const auto& [member, server] : servers_) {
+    if (const auto stored = values.find(percent_encode(member)); stored != values.end())
+      server->inserts.restore(stored->second);
+  }
+}
 
 std::optional<std::string> MysqlService::find_primary(std::span<const MysqlAnswer> answers,
                                                       const Facts& facts) {

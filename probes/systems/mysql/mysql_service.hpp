@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "probes/common/bookmarks.hpp"
 #include "probes/probe_memory.hpp"
 #include "probes/systems/mysql/mysql_blocked_inserts.hpp"
 #include "probes/systems/mysql/mysql_read_only.hpp"
@@ -22,6 +23,9 @@ class MysqlService {
   void add_facts(std::span<const MysqlAnswer> answers, Facts& into);
   /// As of the last poll.
   bool is_primary(const std::string& member) const { return servers_.at(member)->was_primary; }
+  /// The inserts that are waiting, for a restart of the daemon.
+  Bookmarks::Values bookmarks() const;
+  void restore(const Bookmarks::Values& values);
 
  private:
   struct Server {

@@ -88,6 +88,33 @@ TEST_F(MysqlWrites, OnlyInsertsThatWriteNoRowAndKeepRunningAreWaiting) {
   EXPECT_EQ(waiting(141, 122, 4), 0U);
 }
 
+TEST_F(MysqlWrites, WaitingInsertsAreCountedAfterARestartOfTheDaemon) {
+  add_replicated();
+  const auto waiting = [this](int statements, int rows, int threads) {
+    set("a", "com_insert", statements);
+    set("a", "innodb_rows_inserted", rows);
+    set("a", "threads_running", threads);
+    writers();
+    return facts_.pending_work.empty() ? 0 : facts_.pending_work.front().waiting;
+  };
+  const auto restart_with = [this](const Bookmarks::Values& values) {
+    service_ = MysqlService({"a", "b", "c"}, {}, true, {});
+    service_.restore(values);
+  };
+  waiting(100, 100, 2);
+  waiting(115, 110, 7);
+  EXPECT_TRUE(service_.bookmarks().empty()) << "a busy server must not cause a file write in every round";
+  waiting(115, 110, 7);
+  const auto stored = service_.bookmarks();
+
+  restart_with(stored);
+  EXPECT_EQ(waiting(115, 110, 7), 5U);
+  EXPECT_EQ(service_.bookmarks(), stored);
+  restart_with(stored);
+  EXPECT_EQ(waiting(130, 115, 7), 0U) << "the lock has ended meanwhile";
+  EXPECT_TRUE(service_.bookmarks().empty());
+}
+
 TEST_F(MysqlWrites, AnUnflushedRedoLogAndRejectedConnectionsAreReported) {
   add_replicated();
   set("a", "innodb_redo_log_current_lsn", 900);
