@@ -38,6 +38,7 @@
 #include "probes/systems/postgres/postgres_service.hpp"
 #include "probes/systems/postgres/postgres_statements.hpp"
 #include "probes/systems/postgres/postgres_unsupported.hpp"
+#include "probes/systems/postgres/postgres_upgrades.hpp"
 #include "probes/systems/postgres/postgres_write_check.hpp"
 #include "probes/systems/postgres/postgres_writes.hpp"
 
@@ -98,6 +99,8 @@ class PostgresProbe final : public Probe {
         clock_profile_(options.clock_profile),
         cluster_(members, options.access.found, context.memory),
         service_(members, options.read_check, context.memory),
+        discard_bookmarks_(context, "split brain"),
+        upgrade_bookmarks_(context, "major version"),
         write_check_(context, options.write_check),
         connection_check_(context, kPostgresRenewal, &ConnectionCheck::is_leader),
         failover_time_(options.failover_time),
@@ -118,13 +121,18 @@ class PostgresProbe final : public Probe {
     }
     const auto outcomes = co_await async::all(std::move(tasks));
     co_await ask_histories(outcomes, deadline);
+    const bool has_just_loaded = co_await discard_bookmarks_.load();
+    if (has_just_loaded) cluster_.discards().restore(discard_bookmarks_.values(), context_.clock);
     Facts facts = cluster_.read(outcomes);
+    discard_bookmarks_.values() = cluster_.discards().bookmarks(context_.clock);
+    discard_bookmarks_.save(facts);
     // Nobody fences a second primary: two that write at one instant are two too many at once.
     facts.traits = {
         .fencing = Fencing::unfenced, .failure_detection = kFailureDetection, .settling = Nanoseconds{}};
     facts.traits.clock_profile = clock_profile_;
     if (!second_look) {
       service_.add_facts(outcomes, facts);
+      co_await recognize_upgrade(outcomes, facts);
       add_patroni_lock(outcomes, context_.last_rounds, facts);
       if (failover_time_ == Nanoseconds{} || question.risks)
         co_await find_failover_manager(outcomes, deadline);
@@ -158,6 +166,7 @@ class PostgresProbe final : public Probe {
     std::shared_ptr<PostgresRenewal> renewal = nullptr;
     bool has_subscriptions = true;
     PostgresDiskCheck disk = {};
+    int version = 0;  ///< of the server that last responded
 
     void renew() {
       if (renewal && std::exchange(renewal->is_due, false)) connection.take_session(renewal->connection);
@@ -186,6 +195,19 @@ class PostgresProbe final : public Probe {
                                 into);
     }
     add_failover_slot_requirements(*primary->said, cluster_.streams_of(primary->member), manager, into);
+  }
+
+  Task<void> recognize_upgrade(const std::vector<PostgresOutcome>& outcomes, Facts& into) {
+    co_await upgrade_bookmarks_.load();
+    // Without the previous version, an upgrade would look like a reset.
+    if (!upgrade_bookmarks_.is_loaded()) into.histories.clear();
+    if (into.histories.size() != 1) co_return;
+    auto& history = into.histories.front();
+    const auto& primary = *std::ranges::find(outcomes, history.member, &PostgresOutcome::member)->said;
+    if (follows_postgres_upgrade(primary, member_named(history.member).version,
+                                 upgrade_bookmarks_.values()["primary"]))
+      history.portable = true;
+    upgrade_bookmarks_.save(into);
   }
 
   /// Any server will do, because a manager configures the standbys like the primary.
@@ -259,6 +281,7 @@ class PostgresProbe final : public Probe {
   Task<PostgresOutcome> query_member(Member& member, bool second_look, SteadyTime deadline) {
     const SteadyTime since = context_.clock.steady();
     const PostgresStatements statements = [&member, second_look](int version) {
+      member.version = version;
       return member.unsupported.filter(postgres::statements(version, second_look, member.has_subscriptions));
     };
     member.renew();
@@ -316,6 +339,8 @@ class PostgresProbe final : public Probe {
   std::string clock_profile_;
   PostgresCluster cluster_;
   PostgresService service_;
+  Bookmarks discard_bookmarks_;
+  Bookmarks upgrade_bookmarks_;
   WriteCheck write_check_;
   ConnectionCheck connection_check_;
   Nanoseconds failover_time_;

@@ -42,6 +42,7 @@ class PostgresCluster {
                      const Result<std::vector<wire::TimelineSwitch>>& history);
 
   Facts read(const std::vector<PostgresOutcome>& outcomes);
+  PostgresDiscards& discards() { return *discards_; }
   /// The sender's replicas in the last poll.
   std::span<const PostgresStream> streams_of(const std::string& sender) const {
     return receivers_.contains(sender) ? receivers_.at(sender) : std::span<const PostgresStream>();

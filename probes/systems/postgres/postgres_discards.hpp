@@ -3,6 +3,7 @@
 #include <string>
 #include <string_view>
 
+#include "probes/common/bookmarks.hpp"
 #include "probes/systems/postgres/postgres_facts.hpp"
 
 namespace qw::probes {
@@ -17,13 +18,21 @@ class PostgresDiscards {
   void observe_standby(const PostgresSaid& standby, std::string_view sender);
   void add_facts(SteadyTime now, Facts& into) const;
 
+  /// The sides and the recent discards, for a restart of the daemon.
+  Bookmarks::Values bookmarks(const Clock& clock) const;
+  void restore(const Bookmarks::Values& values, const Clock& clock);
+
  private:
   struct Side {
     std::string rival;
     unsigned polls_with_commits = 0;
   };
+  struct Discard {
+    SteadyTime at;
+    WallTime wall;
+  };
   std::map<std::string, Side> sides_;
-  std::map<std::string, SteadyTime> discards_;
+  std::map<std::string, Discard> discards_;
 };
 
 }  // namespace qw::probes

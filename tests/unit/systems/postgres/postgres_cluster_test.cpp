@@ -96,6 +96,43 @@ TEST_F(PostgresClusterTest, APrimaryThatCommitsInASplitBrainAndRejoinsHasDiscard
   EXPECT_EQ(discarded.front().member, kSecond);
 }
 
+TEST_F(PostgresClusterTest, TheCommittingSideAndItsDiscardOutlastRestartsOfTheDaemon) {
+  struct PollClock final : Clock {
+    SteadyTime steady() const override { return now; }
+    WallTime wall() const override { return WallTime(1700000000s) + later; }
+    SteadyTime now;
+    Nanoseconds later{};
+  } clock;
+  const auto restart = [&](Nanoseconds downtime) {
+    clock.now = now_;
+    clock.later = {};
+    const auto stored = cluster_.discards().bookmarks(clock);
+    cluster_ = PostgresCluster(kMembers);
+    clock.later = downtime;
+    cluster_.discards().restore(stored, clock);
+  };
+  const auto split = [&] {
+    for (int i = 0; i < 3; ++i) {
+      auto promoted = responding(1, primary_rows("000000020000000000000003"));
+      promoted.said->writes = ClientWrites::some;
+      poll({responding(0, primary_rows()), std::move(promoted)});
+      restart(1s);
+    }
+  };
+  const auto discards_after_repair = [&] {
+    auto kept = primary_rows();
+    kept.senders = {sender("walreceiver", "10.0.0.2", "streaming", "12:00:00")};
+    return poll({responding(0, kept), responding(1, standby_rows())}).discarded_writes;
+  };
+  split();
+  restart(48h);
+  EXPECT_TRUE(discards_after_repair().empty());
+  split();
+  EXPECT_EQ(discards_after_repair().size(), 1U);
+  restart(5min);
+  EXPECT_EQ(std::chrono::round<std::chrono::minutes>(discards_after_repair().at(0).ago), 5min);
+}
+
 TEST_F(PostgresClusterTest, ReportsRolesPositionsAndClocks) {
   auto primary = primary_rows();
   primary.senders = {sender("walreceiver", "10.0.0.2", "streaming", "12:00:00"),

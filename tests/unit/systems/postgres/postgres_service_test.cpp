@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "probes/systems/postgres/postgres_failover.hpp"
+#include "probes/systems/postgres/postgres_upgrades.hpp"
 #include "probes/systems/postgres/postgres_write_check.hpp"
 
 namespace qw::probes {
@@ -50,6 +51,22 @@ TEST_F(PostgresEvidence, ThreeCrashesOfOnePostmasterAreAnOutage) {
     server_.activity.checkpointer_started = checkpointer;
     EXPECT_EQ(count_refusals(poll()), checkpointer == 4 ? 1 : 0);
   }
+}
+
+TEST(PostgresUpgrade, NeedsANewMajorVersionThatContinuesTheWal) {
+  std::string bookmark;
+  const auto is_upgraded = [&bookmark](const char* system, int version, std::uint64_t mebibytes) {
+    PostgresSaid primary;
+    primary.system = system;
+    primary.segment_size = 16U << 20U;
+    primary.written = mebibytes << 20U;
+    return follows_postgres_upgrade(primary, version, bookmark);
+  };
+  EXPECT_FALSE(is_upgraded("1", 150004, 40));
+  EXPECT_TRUE(is_upgraded("2", 160002, 64));
+  EXPECT_TRUE(is_upgraded("2", 160003, 64));
+  EXPECT_FALSE(is_upgraded("3", 160009, 80)) << "a new cluster of the same major version";
+  EXPECT_FALSE(is_upgraded("4", 170000, 23)) << "a new major version has started on an empty volume";
 }
 
 TEST(PostgresFailover, AlertsWaitOnlyIfAManagerHasAStandby) {
