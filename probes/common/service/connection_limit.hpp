@@ -7,7 +7,7 @@
 
 namespace qw::probes {
 
-/// The connections to one database or virtual host.
+/// The connections to one database or virtual host, or those of one login.
 struct ConnectionLimit {
   std::string name;
   std::uint64_t used = 0;
@@ -23,6 +23,17 @@ struct ConnectionLimit {
                                                 " fail: its limit of " + std::to_string(limit) +
                                                 " is reached"));
     into.service.back().partial = true;
+  }
+
+  /// Adds a limited refusal if a login, such as a user or a role, has no connection left.
+  void report_login(const std::string& member, const RequestTimes& times, const std::string& kind,
+                    Facts& into) const {
+    if (limit == 0 || used < limit) return;
+    into.service.push_back(reported_refusal(member, times, Operation::read, /*essential=*/false,
+                                            "new connections of the " + kind + " " + name +
+                                                " fail: its limit of " + std::to_string(limit) +
+                                                " is reached"));
+    into.service.back().limited = true;
   }
 };
 

@@ -220,7 +220,8 @@ void read_activity(const PostgresTable& table, PostgresSaid& into) {
                    .connection_limit = row.number(Column::connection_limit),
                    .databases = row.number(Column::databases).value_or(0),
                    .autovacuum = row.number(Column::autovacuum),
-                   .fullest_database = read_database_limit(row.text(Column::fullest_database).value_or(""))};
+                   .fullest_database = read_database_limit(row.text(Column::fullest_database).value_or("")),
+                   .full_role = read_database_limit(row.text(Column::full_role).value_or(""))};
 }
 
 void read_flush(const PostgresTable& table, PostgresSaid& into) {

@@ -83,6 +83,7 @@ struct PostgresActivity {
   std::uint64_t databases = 0;
   std::optional<std::uint64_t> autovacuum = {};  ///< changes when a worker begins or finishes a table
   ConnectionLimit fullest_database = {};
+  ConnectionLimit full_role = {};  ///< one that has reached its limit
 };
 
 struct PostgresSubscriptionState {

@@ -108,6 +108,7 @@ void PostgresService::add_facts(const std::vector<PostgresOutcome>& outcomes, Fa
     }
     server.activity.fullest_database.report(server.member, server.asked, "database", !server.in_recovery,
                                             into);
+    server.activity.full_role.report_login(server.member, server.asked, "role", into);
     if (server.in_recovery) continue;
     if (!server.system.empty())
       into.histories.push_back({.member = server.member,

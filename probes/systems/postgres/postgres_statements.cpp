@@ -116,7 +116,7 @@ constexpr std::string_view kActivity =
     " max(xid_age), max(multixact_age),"
     " count(*) FILTER (WHERE backend_type = 'client backend'), max(connection_limit),"
     " max(databases), sum((extract(epoch FROM query_start) * 1000)::bigint)"
-    "  FILTER (WHERE backend_type = 'autovacuum worker'), {fullest_database}"
+    "  FILTER (WHERE backend_type = 'autovacuum worker'), {fullest_database}, {full_role}"
     " FROM pg_stat_get_activity(NULL),"
     " (SELECT max(age(datfrozenxid)) AS xid_age, max(mxid_age(datminmxid)) AS multixact_age,"
     "  count(*) FILTER (WHERE NOT datistemplate) AS databases,"
@@ -128,6 +128,13 @@ constexpr std::string_view kFullestDatabase =
     "(SELECT concat_ws(' ', count(*), datconnlimit, datname) FROM pg_database, pg_stat_get_activity(NULL)"
     " WHERE datconnlimit > 0 AND datid = oid AND backend_type = 'client backend'"
     " GROUP BY datname, datconnlimit ORDER BY count(*)::float / datconnlimit DESC, datname LIMIT 1)";
+// "USED LIMIT NAME". Superusers have no limit, and a limit of 1 keeps a job from running twice. The limit of
+// the daemon's own role concerns no application.
+constexpr std::string_view kFullRole =
+    "(SELECT concat_ws(' ', count(*), rolconnlimit, rolname) FROM pg_roles, pg_stat_get_activity(NULL)"
+    " WHERE rolconnlimit > 1 AND NOT rolsuper AND rolname <> session_user AND usesysid = oid"
+    "  AND backend_type = 'client backend'"
+    " GROUP BY rolname, rolconnlimit HAVING count(*) >= rolconnlimit ORDER BY rolname LIMIT 1)";
 // Before version 15, this would make the server write its statistics to disk and wait for them.
 constexpr std::string_view kChangedRows =
     "(SELECT sum(pg_stat_get_db_tuples_inserted(oid) + pg_stat_get_db_tuples_updated(oid)"
@@ -186,7 +193,7 @@ std::vector<std::string> statements(int server_version, bool is_confirmation, bo
   out.emplace_back(kFlush);
   const bool is_old = server_version < kVersion14;
   out.push_back(fmt::format(kActivity, fmt::arg("data_wait", kDataWait), fmt::arg("client", kClientSession),
-                            fmt::arg("fullest_database", kFullestDatabase),
+                            fmt::arg("fullest_database", kFullestDatabase), fmt::arg("full_role", kFullRole),
                             fmt::arg("sessions", server_version < kVersion15 ? "NULL" : kSessionCount),
                             fmt::arg("changed_rows", server_version < kVersion15 ? "NULL" : kChangedRows),
                             fmt::arg("xids", is_old ? 1'000'000 : 3'000'000),

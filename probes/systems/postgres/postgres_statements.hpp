@@ -116,7 +116,8 @@ struct ActivityColumn {
     connection_limit,
     databases,
     autovacuum,
-    fullest_database
+    fullest_database,
+    full_role
   };
 };
 struct SubscriptionColumn {

@@ -1,8 +1,6 @@
 // Monitors the backlog of each RabbitMQ queue, the leaders of quorum queues, and network partitions. Queries
 // every node for its view of the cluster, and one node of the largest partition for the queues. Never
 // consumes a message.
-#include <fmt/format.h>
-
 #include <array>
 
 #include "daemon/core/base/name_some.hpp"
@@ -351,14 +349,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
     }
     vhost_limits_.fullest(clock().steady())
         .report(node.member, node.times, "virtual host", /*essential=*/true, into);
-
-    const auto user = user_limits_.fullest(clock().steady());
-    if (user.limit == 0 || user.used < user.limit) co_return;
-    into.service.push_back(
-        reported_refusal(node.member, node.times, Operation::read, /*essential=*/false,
-                         fmt::format("new connections of the user {} fail: its limit of {} is reached",
-                                     user.name, user.limit)));
-    into.service.back().limited = true;
+    user_limits_.fullest(clock().steady()).report_login(node.member, node.times, "user", into);
   }
 
   void finish(Facts& facts, bool is_confirmation) override {

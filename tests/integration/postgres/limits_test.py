@@ -65,6 +65,15 @@ class Limits(watching.Watching):
                 daemon.expect_alert("ReadsFailing", "the database my shop fail: its limit of 2 is reached")
         daemon.expect_values('q_headroom_ratio{name!=""}')
 
+    def test_role_connection_limit(self):
+        sql(self.server, "alter role nobody connection limit 2")
+        daemon = self.watch(self.target)
+        client = [PSQL, "-X", "-h", self.server, "-U", "nobody", "postgres"]
+        with subprocess.Popen(client, stdin=subprocess.PIPE), subprocess.Popen(client, stdin=subprocess.PIPE):
+            daemon.expect_values('q_service_failure_info{reason=~".*the role nobody fail: its limit of 2 .*"}', 1)
+            daemon.expect_values("q_service_outage_seconds")
+        daemon.expect_values("q_service_failure_info")
+
 
 if __name__ == "__main__":
     watching.main()

@@ -53,6 +53,13 @@ TEST_F(PostgresEvidence, ThreeCrashesOfOnePostmasterAreAnOutage) {
   }
 }
 
+TEST_F(PostgresEvidence, ARoleAtItsConnectionLimitIsNoOutage) {
+  server_.activity.full_role = {.name = "shop", .used = 20, .limit = 20};
+  const auto refusal = poll().service.back();
+  EXPECT_EQ(refusal.reason, "new connections of the role shop fail: its limit of 20 is reached");
+  EXPECT_TRUE(refusal.limited);
+}
+
 TEST(PostgresUpgrade, NeedsANewMajorVersionThatContinuesTheWal) {
   std::string bookmark;
   const auto is_upgraded = [&bookmark](const char* system, int version, std::uint64_t mebibytes) {
