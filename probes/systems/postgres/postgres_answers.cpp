@@ -83,7 +83,8 @@ Error postgres_error(std::string_view said, const Secret& secret) {
   // Its library trusts no certificate that another authority signed, and says no more than this.
   if (has("certificate verify failed")) {
     return {ErrorKind::rejected,
-            "certificate verify failed: ca_file must contain the root CA of the server's certificate (an "
+            "certificate verify failed: check that the server's certificate has not expired, and that "
+            "ca_file contains its root CA (an "
             "intermediate CA is not enough for PostgreSQL)"};
   }
   // libpq before 18 does not know the method, and later versions lack the settings for it.

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "probes/systems/postgres/postgres_answers.hpp"
 #include "probes/systems/postgres/postgres_failover.hpp"
 #include "probes/systems/postgres/postgres_upgrades.hpp"
 #include "probes/systems/postgres/postgres_write_check.hpp"
@@ -74,6 +75,10 @@ TEST(PostgresUpgrade, NeedsANewMajorVersionThatContinuesTheWal) {
   EXPECT_TRUE(is_upgraded("2", 160003, 64));
   EXPECT_FALSE(is_upgraded("3", 160009, 80)) << "a new cluster of the same major version";
   EXPECT_FALSE(is_upgraded("4", 170000, 23)) << "a new major version has started on an empty volume";
+}
+
+TEST(PostgresCertificate, AFailedVerificationMayBeAnExpiry) {
+  EXPECT_TRUE(postgres_error("SSL error: certificate verify failed", {}).message().contains("expired"));
 }
 
 TEST(PostgresFailover, AlertsWaitOnlyIfAManagerHasAStandby) {
