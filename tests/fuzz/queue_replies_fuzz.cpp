@@ -29,6 +29,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (whole && (!cut || cut->consumers != whole->consumers)) std::abort();
   static_cast<void>(qw::wire::parse_nats_varz(text));
   static_cast<void>(qw::wire::parse_nats_connz(text));
+  static_cast<void>(qw::wire::parse_nats_account_refusal(text));
   static_cast<void>(qw::wire::parse_nats_raftz(text));
   static_cast<void>(qw::wire::parse_nats_routez(text));
   static_cast<void>(qw::wire::parse_temporal_version(text));

@@ -21,6 +21,7 @@
 #include "probes/common/runbook_variables.hpp"
 #include "probes/common/service/connection_check.hpp"
 #include "probes/common/service/write_check.hpp"
+#include "probes/systems/nats/nats_account_limits.hpp"
 #include "probes/systems/nats/nats_alarms.hpp"
 #include "probes/systems/nats/nats_client_port.hpp"
 #include "probes/systems/nats/nats_listing.hpp"
@@ -500,6 +501,7 @@ class Nats final : public Probe {
         path_(options.path),
         servers_(context, std::move(members), options),
         lost_streams_(context, options.path, options.filter),
+        account_limits_(context.clock, options.path),
         listing_(context.memory.keep<NatsListing>("", context, options.path, options.filter, options.queues)),
         write_check_(context, options.write_check.enabled),
         connection_check_(
@@ -530,6 +532,7 @@ class Nats final : public Probe {
       };
       check_stream_->observe(round.answers, std::ranges::none_of(round.answers, is_unlisted));
       co_await lost_streams_.update(round, *facts, half_way(deadline));
+      co_await account_limits_.update(round, *facts, half_way(deadline));
       for (const auto& answer : round.answers)
         co_await port_check_.count_clients(round.clients.at(answer.member), path_, half_way(deadline));
     }
@@ -588,6 +591,7 @@ class Nats final : public Probe {
   std::string path_;
   NatsServers servers_;
   NatsLostStreams lost_streams_;
+  NatsAccountLimits account_limits_;
   std::shared_ptr<NatsListing> listing_;
   WriteCheck write_check_;
   ConnectionCheck connection_check_;
@@ -652,7 +656,8 @@ const ProbeKind kNats{
     .summary = "NATS JetStream 2.9 and later, through the monitoring port",
     .asks =
         "GET /jsz, /raftz, /routez and /varz on every server, and a connection to its client port without a "
-        "login. GET /connz while that connection fails, and /healthz if a stream is missing after a restart. "
+        "login. GET /connz while that connection fails or if the server has accounts, and /healthz if a "
+        "stream is missing after a restart. "
         "No permissions are required. The write check publishes one message on the client port.",
     .metrics = kNatsFamilies,
     .read = read_nats,

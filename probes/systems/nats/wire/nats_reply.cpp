@@ -185,10 +185,15 @@ Result<NatsJetStream> NatsJszStream::finish() {
   out.now = parse_timestamp(root.text("now"));
 
   for (auto& account : root.list("account_details")) {
+    if (account.name("name") != "$G") out.has_named_accounts = true;
     for (auto& detail : account.list("stream_detail")) {
       auto& stream = out.streams.emplace_back(read_nats_stream(detail, out.now));
       stream.account = account.name("name");
       stream.account_id = account.name("id");
+      // For an account, the reserved amounts are its limits. The largest number means that there is none.
+      stream.account_storage = {
+          .used = or_zero(account, stream.in_memory ? "memory" : "storage"),
+          .limit = or_zero(account, stream.in_memory ? "reserved_memory" : "reserved_storage")};
       const auto number = detail.maybe_plain("consumer_detail");
       const auto list = number ? lists_.find(*number) : lists_.end();
       if (list == lists_.end()) continue;
@@ -232,6 +237,18 @@ Result<NatsConnections> parse_nats_connz(std::string_view body) {
       out.clients.push_back({.id = or_zero(connection, "cid"), .ip = connection.name("ip")});
   }
   return root.finish(std::move(out));
+}
+
+Result<NatsAccountRefusal> parse_nats_account_refusal(std::string_view body) {
+  auto root = JsonReader::of(body);
+  const auto now = parse_timestamp(root.text("now"));
+  NatsAccountRefusal out;
+  for (auto& connection : root.list("connections")) {
+    if (connection.text("reason") != "Maximum Account Connections Exceeded") continue;
+    const auto stop = parse_timestamp(connection.text("stop"));
+    if (now && stop) out.ago = std::min<Nanoseconds>(out.ago.value_or(Nanoseconds::max()), *now - *stop);
+  }
+  return root.finish(out);
 }
 
 Result<NatsRafts> parse_nats_raftz(std::string_view body) {

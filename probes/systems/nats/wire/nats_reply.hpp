@@ -53,6 +53,12 @@ struct NatsSource {
   bool failed = false;         ///< there has been no contact, or the server reports an error
 };
 
+/// The JetStream memory or file storage of a server or an account in bytes, or a server's connections.
+struct NatsUsage {
+  std::uint64_t used = 0;
+  std::uint64_t limit = 0;  ///< 0: not reported, or this kind of storage is disabled
+};
+
 struct NatsStream {
   std::string account, account_id, name;
   std::optional<WallTime> created;
@@ -74,12 +80,7 @@ struct NatsStream {
   unsigned replicas = 0;  ///< as configured
   /// The distinct groups of `consumers`. Each `id` is the name of the first consumer with such a group.
   std::map<std::string, NatsGroup> consumer_groups = {};
-};
-
-/// A server's JetStream memory or file storage in bytes, or its connections.
-struct NatsUsage {
-  std::uint64_t used = 0;
-  std::uint64_t limit = 0;  ///< 0: not reported, or this kind of storage is disabled
+  NatsUsage account_storage = {};  ///< of its kind of storage, in the whole cluster
 };
 
 struct NatsJetStream {
@@ -90,7 +91,8 @@ struct NatsJetStream {
   NatsUsage memory = {}, files = {};
   std::uint64_t consumers = 0;  ///< on this server, in all accounts
   std::optional<WallTime> now = std::nullopt;
-  bool defers_sync = false;  ///< reported since 2.10
+  bool defers_sync = false;         ///< reported since 2.10
+  bool has_named_accounts = false;  ///< JetStream is enabled for an account other than the global one
 };
 /// Fails with `rejected` if JetStream is disabled.
 Result<NatsJetStream> parse_nats_jsz(std::string_view body);
@@ -122,6 +124,12 @@ struct NatsConnections {
   std::vector<NatsConnection> clients;
 };
 Result<NatsConnections> parse_nats_connz(std::string_view body);
+
+struct NatsAccountRefusal {
+  std::optional<Nanoseconds> ago;  ///< by the server's clock; nullopt if the page has no such connection
+};
+/// Finds the last connection on a page of /connz that the server closed because of its account's limit.
+Result<NatsAccountRefusal> parse_nats_account_refusal(std::string_view body);
 
 struct NatsRaft {
   bool leads = false, campaigns = false;

@@ -346,5 +346,45 @@ TEST(Nats, AStreamThatIsDeletedOrInMemoryOrStillLoadingIsNotLost) {
       is_lost_after({before, nats_process("2", "", /*is_ready=*/false), nats_process("2", stream_at(500))}));
 }
 
+Words nats_account(int used, const std::string& limit, const std::string& settings = "") {
+  auto server = nats_process("1", "");
+  server["GET /jsz"] = http(fmt::format(
+      R"({{"server_id":"1","account_details":[{{"name":"shop","storage":{0},"reserved_storage":{1},"stream_detail":)"
+      R"([{{"name":"orders","state":{{"messages":10,"bytes":{0}}},"config":{{"num_replicas":1{2}}}}}]}}]}})",
+      used, limit, settings));
+  return server;
+}
+
+TEST(Nats, AnAccountWithoutRoomForAMessageRefusesWritesAndIsNoOutage) {
+  const auto is_refusing = [](const Words& server) {
+    const TextCluster single(kNats, {server});
+    EXPECT_FALSE(single.value("quorumwatch_service_outage_seconds"));
+    return single.value("quorumwatch_service_up", "operation", "write") == 0;
+  };
+  EXPECT_TRUE(is_refusing(nats_account(1900, "2000")));
+  EXPECT_FALSE(is_refusing(nats_account(1700, "2000")));
+  EXPECT_FALSE(is_refusing(nats_account(1900, "18446744073709551615"))) << "no limit";
+  EXPECT_FALSE(is_refusing(nats_account(1900, "2000", R"(,"max_bytes":2000)"))) << "it drops old messages";
+}
+
+TEST(Nats, AnAccountAtItsConnectionLimitRefusesClientsWhileTheyTry) {
+  const auto closed = [](std::string_view reason, std::string_view second) {
+    return http(fmt::format(
+        R"({{"now":"2027-01-08T12:00:59Z","connections":[{{"reason":"{}","stop":"2027-01-08T12:00:{}Z"}}]}})",
+        reason, second));
+  };
+  auto server = nats_account(0, "2000");
+  server["GET /connz"] = closed("Client Closed", "58");
+  EXPECT_FALSE(TextCluster(kNats, {server}).value("quorumwatch_service_up", "operation", "read"));
+  server["GET /connz"] = closed("Maximum Account Connections Exceeded", "58");
+  TextCluster single(kNats, {server});
+  single.run_round();
+  EXPECT_EQ(single.value("quorumwatch_service_up", "operation", "read"), 0);
+  EXPECT_FALSE(single.value("quorumwatch_service_outage_seconds"));
+  single.member(0)["GET /connz"] = closed("Maximum Account Connections Exceeded", "10");
+  single.run_round();
+  EXPECT_FALSE(single.value("quorumwatch_service_up", "operation", "read"));
+}
+
 }  // namespace
 }  // namespace qw::probes
