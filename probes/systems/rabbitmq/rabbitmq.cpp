@@ -254,6 +254,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
                         .times = best.times,
                         .question = question()};
     if (std::exchange(in_round_, true)) queues_->forget();
+    queues_->set_start(find_start(answers));
     co_await queues_->query(client_of(best), std::move(nodes), into, deadline);
     if (!question().risks) co_return;
     queues_->add_requirements(best.state.nodes, best.state.queues, into);
@@ -261,6 +262,23 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
     if (size() < best.state.nodes.size())
       into.requirements.push_back(unverified(risk::kPlacement, "not all nodes are members of the target",
                                              "list every node in 'members'"));
+  }
+
+  RabbitmqStart find_start(std::span<const NodeAnswer> answers) const {
+    RabbitmqStart start{.is_complete = answers.size() == size()};
+    const auto now = clock().wall();
+    for (const auto& answer : answers) {
+      if (answer.state.lacks_view) start.is_complete = false;
+      for (const auto& node : answer.state.nodes) {
+        if (!node.running) continue;
+        if (node.uptime) {
+          start.earliest = std::min<WallTime>(start.earliest.value_or(now), now - *node.uptime);
+        } else {
+          start.is_complete = false;
+        }
+      }
+    }
+    return start;
   }
 
   /// Returns false if the running nodes are unknown. A node that is left out counts as a lost voter.
@@ -324,6 +342,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
     if (!answers.empty() && !answers.front().state.lacks_view)
       co_await publishers_.poll(client_of(answers.front()), queues_->routed(), into, half_way(deadline));
     co_await check_client_ports(answers, into, deadline);
+    co_await queues_->report_lost_messages(into);
   }
 
   Task<void> check_client_ports(std::span<const NodeAnswer> answers, Facts& into, SteadyTime deadline) {

@@ -64,6 +64,7 @@ RabbitmqQueues::RabbitmqQueues(const ProbeContext& context, NameFilter filter, c
       prefixes_(filter_.prefixes()),
       uses_(options),
       memory_(context),
+      lost_messages_(context),
       background_(context) {
   if (std::ranges::any_of(prefixes_, &std::string::empty)) prefixes_.clear();
 }
@@ -78,6 +79,7 @@ void RabbitmqQueues::skip_round() {
 
 Task<void> RabbitmqQueues::query(HttpMember& node, RabbitmqNodes nodes, Facts& into, SteadyTime deadline) {
   co_await memory_.load(clock_.wall());
+  co_await lost_messages_.load();
   auto state = leaders_.health_hash() + down_;
   for (const auto& running : nodes.running) state += stable_hash(running);
   pace_.note_round(clock_.steady(), state);
@@ -126,6 +128,11 @@ Task<void> RabbitmqQueues::query(HttpMember& node, RabbitmqNodes nodes, Facts& i
   if (!failed) co_await leaders_.fetch_replicas(node, nodes, into, deadline);
 }
 
+Task<void> RabbitmqQueues::report_lost_messages(Facts& into) {
+  co_await lost_messages_.load();
+  lost_messages_.report(into);
+}
+
 void RabbitmqQueues::add_requirements(std::span<const wire::RabbitmqNode> nodes, std::uint64_t queues,
                                       Facts& into) const {
   auto& out = into.requirements;
@@ -153,7 +160,8 @@ RabbitmqPlan RabbitmqQueues::begin_attempt(const std::string& member, const Rabb
               .layout = layout_pace_.is_due(clock_.steady()),
               .filtered = narrow && !survey,
               .survey = survey,
-              .started = clock_.steady()};
+              .started = clock_.steady(),
+              .start = start_};
   RabbitmqPlan plan;
   if (attempt_.filtered) {
     plan.names = names_;
@@ -252,6 +260,7 @@ void RabbitmqQueues::read(RabbitmqListing& listing, bool complete, Facts& into) 
     monitored.push_back(!queue.exclusive && placed.type != "stream" &&
                         filter_.wants(rabbitmq_topic(queue.vhost, queue.name)));
   }
+  if (whole) lost_messages_.observe(queues, filter_, attempt_.start);
   if (attempt_.filtered) queues.insert(queues.end(), neighbours_.begin(), neighbours_.end());
   monitored.resize(queues.size());
   const auto uses =

@@ -12,6 +12,7 @@
 #include "probes/systems/rabbitmq/rabbitmq_backlogs.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_leaders.hpp"
 #include "probes/systems/rabbitmq/rabbitmq_listing.hpp"
+#include "probes/systems/rabbitmq/rabbitmq_lost_messages.hpp"
 
 namespace qw::probes {
 
@@ -27,10 +28,14 @@ class RabbitmqQueues {
  public:
   RabbitmqQueues(const ProbeContext& context, NameFilter filter, const QueueOptions& options);
 
+  /// Before query().
+  void set_start(const RabbitmqStart& start) { start_ = start; }
   /// If a listing fails, the pages that did arrive are used, with a warning.
   Task<void> query(HttpMember& node, RabbitmqNodes nodes, Facts& into, SteadyTime deadline);
   /// After query(). `queues` is their number in the whole cluster.
   void add_requirements(std::span<const wire::RabbitmqNode> nodes, std::uint64_t queues, Facts& into) const;
+  /// Call it in every round, also if no node responds.
+  Task<void> report_lost_messages(Facts& into);
   /// In place of query(), for a round in which no node responds.
   void skip_round();
   /// After a canceled round, whose list may never have reached the signals.
@@ -49,6 +54,7 @@ class RabbitmqQueues {
     bool layout = false;
     bool filtered = false, survey = false;
     SteadyTime started;
+    RabbitmqStart start = {};  ///< of the nodes
   };
 
   RabbitmqPlan begin_attempt(const std::string& member, const RabbitmqNodes& nodes, bool large);
@@ -73,6 +79,8 @@ class RabbitmqQueues {
   RabbitmqBacklogs backlogs_;
   RabbitmqLeaders leaders_;
   QueueMemory memory_;
+  RabbitmqLostMessages lost_messages_;
+  RabbitmqStart start_;
 
   BackgroundListing background_;
   ListingPace pace_;

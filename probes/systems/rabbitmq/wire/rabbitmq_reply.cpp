@@ -32,6 +32,7 @@ void read_queue_settings(JsonReader& from, RabbitmqQueue& out) {
 
 void read_queue_counts(JsonReader& from, RabbitmqQueue& out) {
   out.messages = from.if_count("messages");
+  out.persistent = from.if_count("messages_persistent").value_or(0);
   out.ready = from.if_count("messages_ready");
   out.unacknowledged = from.if_count("messages_unacknowledged");
   out.consumers = from.if_count("consumers");
@@ -72,6 +73,7 @@ RabbitmqQueue read_rabbitmq_queue(JsonReader& item, std::span<const RabbitmqQueu
   queue.vhost = item.name("vhost");
   queue.name = item.name("name");
   queue.exclusive = item.flag("exclusive");
+  queue.durable = item.flag("durable");
   queue.auto_delete = item.flag("auto_delete");
   const auto state = item.if_name("state");
   queue.serves = state != "down" && state != "crashed" && state != "stopped" && state != "minority";

@@ -100,6 +100,8 @@ struct RabbitmqQueue {
   bool rejects_overflow = false;
   bool is_full = false;  ///< its ready messages have reached its maximum length or size
   std::optional<std::uint64_t> delivery_limit;
+  bool durable = false;
+  std::uint64_t persistent = 0;  ///< of the messages of a classic queue
 };
 struct RabbitmqQueues {
   std::vector<RabbitmqQueue> queues;
@@ -110,7 +112,7 @@ inline constexpr std::string_view kRabbitmqColumns =
     "name,vhost,type,state,node,exclusive,auto_delete,messages_dlx,arguments,effective_policy_definition,"
     "delivery_limit,slave_nodes,synchronised_slave_nodes,head_message_timestamp,"
     "message_bytes_ready,messages,messages_ready,messages_unacknowledged,messages_details.rate,consumers,"
-    "leader,members,online,"
+    "leader,members,online,durable,messages_persistent,"
     "message_stats.publish,message_stats.ack,message_stats.redeliver,message_stats.deliver_get,"
     "message_stats.deliver_no_ack,message_stats.get_no_ack";
 Result<RabbitmqQueues> parse_rabbitmq_queues(std::string_view body);

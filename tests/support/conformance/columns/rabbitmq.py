@@ -11,7 +11,7 @@ class Rabbitmq(QueueColumn):
     split_brain = True
     rebuilt_after = ("hung", "partition")  # Mnesia stays split after both.
     skips = {
-        "wiped": "The daemon cannot detect that RabbitMQ has lost its data, because its account cannot read the cluster ID."
+        "wiped": "The daemon's account cannot read RabbitMQ's cluster ID, and this setup has no standing backlog to lose."
     }
     write_check, failover_seconds, needs_write_check = True, 60, ("disk_frozen",)
 
