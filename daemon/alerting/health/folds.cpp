@@ -50,6 +50,16 @@ bool is_risk_of_isolated_member(const Problem& risk, const Episodes& own, Sympto
          }) != nullptr;
 }
 
+/// After a restart, the alert of a cause continues before a diagnosis has listed its symptoms again.
+bool is_under_restored_cause(const Problem& problem, const Diagnosis& diagnosis, const Policy& policy) {
+  const auto member = problem.labels.get("member");
+  return problem.code->hold > 0 &&
+         find_problem(*diagnosis.episodes, [&](const Problem& cause) {
+           return cause.warmed_up && cause.state == State::unknown && cause.stage == Stage::reported &&
+                  policy.covers(cause, *problem.code) && std::ranges::contains(cause.witnesses, member);
+         }) != nullptr;
+}
+
 }  // namespace
 
 void Folds::note_causes(const Episodes& episodes, const Policy& policy, SteadyTime now) {
@@ -81,6 +91,7 @@ bool Folds::is_folded(const Problem& problem, const Episodes& own, const Diagnos
   // A warning that an override has made a page is folded only under a page, or while its member is down.
   const bool is_raised = problem.code->hold > 0 && policy.severity_label(*problem.code) == "critical";
   if (!is_raised && is_risk_of_isolated_member(problem, own, *diagnosis.symptoms, policy)) return true;
+  if (!is_raised && is_under_restored_cause(problem, diagnosis, policy)) return true;
   return std::ranges::any_of(symptoms_behind(problem, *diagnosis.symptoms), [&](const Sample* symptom) {
     if (is_raised && (!is_caused_by_downtime(symptom) || label(symptom, "member").empty()))
       return has_alert_of_cause(symptom, *problem.code, diagnosis, policy);

@@ -44,12 +44,6 @@ class Redis(_Redis, QueueColumn):
     setup, up = "a primary, 2 replicas and 3 Sentinels, and a stream", "redis --down-after 3000 --sentinels-apart"
     accounts, named, permission, split_brain = ("redis", "redis-streams"), "jobs", "(?i)xinfo", True
     rebuilt_after = ("rolling_restart", "failover", "outage", "partition", "routine")
-    known_gaps = {
-        "disk_full": (
-            "restarts of the daemon add ReplicationLinkDown",
-            "If the daemon restarts during the fault, it also warns about the replication link of the member with the full disk.",
-        )
-    }
 
     def prepare(self):
         self.names, self.sentinels = self.names[:3], self.names[3:]
