@@ -291,7 +291,11 @@ void Outbox::postpone(Entry& entry, SteadyTime until, SteadyTime now) const {
 
 void Outbox::release_restored(Entry& entry, SteadyTime now) const {
   if (fires(entry) && entry.said == Said::nothing && !entry.postponed_until) {
-    if (!options_.backlog.is_confirmed(entry.alert->labels)) return;
+    const auto is_failing = options_.backlog.is_confirmed(entry.alert->labels);
+    // The alert of a problem that has recovered stays for a while, and is not sent unless the problem
+    // returns.
+    if (is_failing == false) entry.due = now + kRestoredWait;
+    if (is_failing != true) return;
     entry.due = std::min(entry.due, now);
   }
   entry.is_restored = false;

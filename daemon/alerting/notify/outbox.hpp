@@ -26,8 +26,9 @@ struct BacklogChecks {
   std::function<bool(const Labels&)> is_over = nullptr;
   /// Whether the alert's target has had no probe round yet, so that the alert is from an earlier run.
   std::function<bool(const Labels&)> is_unprobed = nullptr;
-  /// Whether a probe round has found the alert's problem. Set both of these or neither.
-  std::function<bool(const Labels&)> is_confirmed = nullptr;
+  /// True if a probe round shows the problem of the alert, false if it shows a recovery, and otherwise
+  /// nothing. Set both of these or neither.
+  std::function<std::optional<bool>(const Labels&)> is_confirmed = nullptr;
 };
 
 /// What one Alertmanager still has to hear. It is a state, not a queue: for each alert it knows what that

@@ -27,6 +27,13 @@ bool is_alert_over(const health::Problems& problems, std::string_view alert) {
          });
 }
 
+/// The problems of that group keep the alert firing. Nothing if it has no group.
+std::optional<health::Group> group_of(const Labels& alert) {
+  const auto code = std::ranges::find(health::codes(), alert.get("alertname"), &health::Code::alert);
+  return code == health::codes().end() || code->group == health::Group::none ? std::nullopt
+                                                                             : std::optional(code->group);
+}
+
 }  // namespace
 
 notify::BacklogChecks backlog_checks(const Pipeline& pipeline) {
@@ -60,14 +67,17 @@ notify::BacklogChecks backlog_checks(const Pipeline& pipeline) {
     return !target.name.empty() && !pipeline.series().last_round(target) &&
            std::ranges::any_of(health::codes(), raises_it);
   };
-  checks.is_confirmed = [&pipeline](const Labels& alert) {
+  checks.is_confirmed = [&pipeline](const Labels& alert) -> std::optional<bool> {
     const auto target = target_of(alert);
-    return pipeline.series().last_round(target) &&
-           std::ranges::any_of(pipeline.engine().verdict().problems_of(target),
-                               [&](const health::Problem& problem) {
-                                 return problem.code->alert == alert.get("alertname") &&
-                                        problem.state == health::State::failing;
-                               });
+    if (!pipeline.series().last_round(target)) return std::nullopt;
+    const auto group = group_of(alert);
+    std::optional<health::State> state;
+    for (const auto& problem : pipeline.engine().verdict().problems_of(target)) {
+      if (problem.code->alert == alert.get("alertname") || problem.code->group == group)
+        state = std::min(state.value_or(problem.state), problem.state);
+    }
+    if (!state || state == health::State::unknown) return std::nullopt;
+    return state == health::State::failing;
   };
   return checks;
 }

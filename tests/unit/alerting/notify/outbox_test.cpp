@@ -492,8 +492,9 @@ class RestoredTest : public OutboxTest {
     Outbox::Options options;
     options.backlog.is_about_data = [](const Labels& labels) { return labels.get("alertname") == "split"; };
     options.backlog.is_unprobed = [](const Labels&) { return true; };
-    options.backlog.is_confirmed = [this](const Labels& labels) {
-      return labels.get("alertname") == confirmed;
+    options.backlog.is_confirmed = [this](const Labels& labels) -> std::optional<bool> {
+      if (labels.get("alertname") == confirmed) return true;
+      return labels.get("alertname") == "recovered" ? std::optional(false) : std::nullopt;
     };
     outbox = Outbox(options);
   }
@@ -509,6 +510,17 @@ TEST_F(RestoredTest, AnAlertWaitsForAProbeUnlessItIsAboutData) {
   EXPECT_EQ(deliver(), "down fires, stale ended");
   now += 13s;
   EXPECT_EQ(deliver(), "unknown fires");
+}
+
+TEST_F(RestoredTest, TheAlertOfARecoveredProblemIsSentOnlyIfTheProblemReturns) {
+  for (int round = 0; round < 30; ++round) {
+    update({alert("recovered")});
+    now += 2s;
+    EXPECT_EQ(deliver(), "") << round;
+  }
+  confirmed = "recovered";
+  update({alert("recovered")});
+  EXPECT_EQ(deliver(), "recovered fires");
 }
 
 TEST_F(BacklogTest, DoesNotWaitIfOnlyAlertmanagerWasDown) {
