@@ -67,6 +67,8 @@ TEST(RuleCheck, FindsLabelsWhoseNamesOthersRefuse) {
               ElementsAre("r.yml:7:11: A: creates the label 'gr\u00f6\u00dfe'," + refused));
   EXPECT_THAT(findings("label_replace(quorumwatch_leaders, \"k8s.pod\", \"x\", \"\", \"\")"),
               ElementsAre("r.yml:7:11: A: creates the label 'k8s.pod'," + refused));
+  EXPECT_THAT(findings("-max_over_time(count_values(\"a.b\", quorumwatch_leaders)[5m:])"),
+              ElementsAre("r.yml:7:11: A: creates the label 'a.b'," + refused));
 }
 
 TEST(RuleCheck, FindsRangesLongerThanWhatIsKept) {
