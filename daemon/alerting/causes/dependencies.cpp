@@ -135,7 +135,7 @@ void Dependencies::find_shared_stalls(std::span<const Observation* const> observ
 
 bool Dependencies::is_running(std::string_view host, SteadyTime since) const {
   const auto last = last_alive_.find(host);
-  return host == site_->own || (last != last_alive_.end() && (site_->single_round || last->second >= since));
+  return site_->is_own(host) || (last != last_alive_.end() && (site_->single_round || last->second >= since));
 }
 
 void Dependencies::add_network(const Observation& observation, Mode mode, std::vector<Resource>& out) const {
@@ -151,8 +151,8 @@ void Dependencies::add_network(const Observation& observation, Mode mode, std::v
 
 void Dependencies::add_cut_suspects(const Observation& failure, std::vector<Resource>& out) const {
   if (!is_remote(failure)) return;
-  if (failure.host != site_->own) out.push_back({.type = Type::host, .first = failure.host});
-  if (failure.observer == site_->own) out.push_back({.type = Type::monitor});
+  if (!site_->is_own(failure.host)) out.push_back({.type = Type::host, .first = failure.host});
+  if (site_->is_own(failure.observer)) out.push_back({.type = Type::monitor});
   std::vector<Resource> network;
   add_network(failure, Mode::all, network);
   if (!failure.reporter.empty()) {
@@ -275,7 +275,7 @@ void Dependencies::add_proven_by_probe(const Observation& observation, std::vect
     out.push_back({.type = Type::host, .first = observation.host});
   if (!has_reply(observation)) return;
   add_network(observation, Mode::all, out);
-  if (is_remote(observation) && observation.observer == site_->own) out.push_back({.type = Type::monitor});
+  if (is_remote(observation) && site_->is_own(observation.observer)) out.push_back({.type = Type::monitor});
   if (observation.failed() || observation.step == Step::connect) return;
   add_process(observation, out);
   if (observation.step == Step::echo) add_network(observation, Mode::some, out);

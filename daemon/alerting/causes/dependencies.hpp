@@ -23,6 +23,9 @@ struct Site {
   std::size_t mesh_size = 0;     ///< of the largest mesh that includes this daemon
   bool has_lost_target = false;  ///< most members of another target are unreachable
   std::map<std::string, std::string, std::less<>> zones = {};  ///< by host
+  std::string own_in_mesh = {};                                ///< as Viewpoint::own_in_mesh
+
+  bool is_own(std::string_view host) const { return host == own || (!host.empty() && host == own_in_mesh); }
 };
 
 /// The model of the installation: which resources each observation depends on.

@@ -28,7 +28,7 @@ constexpr Nanoseconds kSharedTimeError = std::chrono::seconds(2);
 class Reach {
  public:
   Reach(const Finding& finding, const Viewpoint& from)
-      : finding_(&finding), cause_(&finding.cause), own_(from.own) {
+      : finding_(&finding), cause_(&finding.cause), own_(from.own), own_in_mesh_(from.own_in_mesh) {
     for (const auto* failure : finding.failures) {
       since_ = std::min(since_, failure->since);
       failing_targets_.emplace(failure->system, failure->target);
@@ -102,9 +102,9 @@ class Reach {
   bool loses_packets(const MemberState& member) const {
     if (!member.pinged || (cause_->kind != Kind::bad_path && cause_->kind != Kind::link_fault)) return false;
     // If one of several equal-cost paths fails, the other pairs of these hosts lose some new flows.
-    if (has_several_paths(*cause_) && includes(std::string(own_))) return includes(member.host);
-    if (!paths_.empty()) return paths_.contains({own_, member.host});
-    return member.host == cause_->host || cause_->host == own_;
+    if (has_several_paths(*cause_) && includes(std::string(own_in_mesh_))) return includes(member.host);
+    if (!paths_.empty()) return paths_.contains({own_in_mesh_, member.host});
+    return member.host == cause_->host || cause_->host == own_in_mesh_;
   }
 
   bool is_on_bad_path(const TargetState& target, const MemberState& member) const {
@@ -168,7 +168,7 @@ class Reach {
 
   const Finding* finding_;
   const Cause* cause_;
-  std::string_view own_;
+  std::string_view own_, own_in_mesh_;
   SteadyTime since_ = SteadyTime::max();
   std::set<std::tuple<std::string_view, std::string_view, std::string_view>> obstructed_;
   std::set<std::pair<std::string_view, std::string_view>> failing_targets_;

@@ -39,10 +39,13 @@ struct Survey {
       // The name by which other targets address this machine matters more than its own name.
       auto& own_host = id.system == kHostSystem ? own_name : site.own;
       if (own_host.empty()) own_host = target.own_host;
+      if (site.own_in_mesh.empty() && std::ranges::any_of(target.members, &MemberState::pinged))
+        site.own_in_mesh = target.own_host;
     }
     if (site.own.empty()) site.own = own_name;
-    from = {.own = site.own, .now = now, .single_round = single_round};
-    shared = peers.current(site.own, now);
+    if (site.own_in_mesh.empty()) site.own_in_mesh = site.own;
+    from = {.own = site.own, .now = now, .single_round = single_round, .own_in_mesh = site.own_in_mesh};
+    shared = peers.current(site.own_in_mesh, now);
     own = observe(targets, shared, from);
     for (const auto* list : {&own, &shared}) {
       for (const auto& observation : *list) all.push_back(&observation);

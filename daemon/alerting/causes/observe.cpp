@@ -68,7 +68,8 @@ class TargetObserver {
   bool confirms(const Streak& streak) const { return streak.rounds >= (from_->single_round ? 1U : 2U); }
 
   Observation& add(const MemberState& member, Step step, Outcome outcome, const Streak& streak) {
-    return out_->emplace_back(Observation{.observer = std::string(from_->own),
+    const auto observer = member.pinged ? from_->own_in_mesh : from_->own;
+    return out_->emplace_back(Observation{.observer = std::string(observer),
                                           .system = target_->id.system,
                                           .target = target_->id.name,
                                           .member = member.name,
@@ -265,11 +266,12 @@ class TargetObserver {
   Observations* out_;
 };
 
-void add_implicated_hosts(const Observations& observations, std::string_view own, HostSet& hosts) {
+void add_implicated_hosts(const Observations& observations, const Viewpoint& from, HostSet& hosts) {
   for (const auto& observation : observations) {
     if (!observation.failed()) continue;
     hosts.insert(observation.host);
-    if (observation.observer != own || !observation.reporter.empty()) hosts.insert(observation.observer);
+    const bool is_own = observation.observer == from.own || observation.observer == from.own_in_mesh;
+    if (!is_own || !observation.reporter.empty()) hosts.insert(observation.observer);
   }
 }
 
@@ -287,8 +289,8 @@ Observations observe(std::span<const TargetState* const> targets, const Observat
     return observation.step == Step::clock && observation.member.empty() != is_wrong;
   });
   HostSet hosts;
-  add_implicated_hosts(out, from.own, hosts);
-  add_implicated_hosts(shared, from.own, hosts);
+  add_implicated_hosts(out, from, hosts);
+  add_implicated_hosts(shared, from, hosts);
   for (const auto* target : targets) {
     const bool is_mesh = std::ranges::any_of(target->members, &MemberState::pinged);
     if (is_mesh || !hosts.empty()) TargetObserver(*target, from, out).add_successes(hosts);

@@ -12,6 +12,8 @@ struct Viewpoint {
   SteadyTime now;
   /// There is no second round to confirm a failure, as in `once`.
   bool single_round = false;
+  /// The address by which the peers of a mesh know this machine, whose servers may have another one.
+  std::string_view own_in_mesh = own;
 };
 
 /// The confirmed failures of these targets, and the successes that bear on them or on the failures in

@@ -272,7 +272,7 @@ class Wording {
 
   /// A path's cause has the other end as its host, as seen from this daemon.
   Cause between(Kind kind, std::string_view first_host, std::string_view other) const {
-    if (first_host == site_->own) std::swap(first_host, other);
+    if (site_->is_own(first_host)) std::swap(first_host, other);
     return {.kind = kind, .host = std::string(first_host), .peer = std::string(other)};
   }
 

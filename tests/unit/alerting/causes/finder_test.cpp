@@ -586,6 +586,38 @@ TEST_F(Estate, LossToAllPeersIsTheOwnLinkAndLossToOneIsAPath) {
   EXPECT_THAT(found(), IsEmpty());
 }
 
+TEST_F(Estate, ALossyPathHasTheAddressesOfTheMeshAtBothEnds) {
+  clusters_["two"] = {"mesh-b:2", "mesh-c:2"};
+  own_host_ = "a";
+  more_ = [this](const std::string& member, Round& round, Samples& samples) {
+    if (!member.ends_with(":2")) return;
+    round.facts->traits.own_host = "mesh-a";
+    if (member == "mesh-b:2") return add_loss(member, round, samples);
+    auto& train = round.facts->trains.emplace_back();
+    train.member = member;
+    train.sent = train.received = 10;
+    if (now_ < SteadyTime(std::chrono::hours(1) + seconds(30))) return;
+    // The peer has measured the same path, and passes back what this daemon has shared.
+    for (const auto& [from, to] : {std::pair("mesh-a", "mesh-b"), std::pair("mesh-b", "mesh-a")}) {
+      round.facts->observations.push_back({.origin = from,
+                                           .observer = from,
+                                           .system = "toy",
+                                           .target = "two",
+                                           .member = std::string(to) + ":2",
+                                           .host = to,
+                                           .step = Step::echo,
+                                           .outcome = Outcome::lossy,
+                                           .since = now_ - seconds(30),
+                                           .at = now_,
+                                           .value = 0.4});
+    }
+  };
+  run(20);
+  ASSERT_EQ(finder_.causes().size(), 1U);
+  EXPECT_EQ(finder_.causes()[0].summary, "The network path between mesh-a and mesh-b loses packets.");
+  EXPECT_THAT(explained(), Contains("mesh-b:2"));
+}
+
 TEST_F(Estate, ALossyLinkDoesNotBecomeAPathWhenAWitnessIsMissing) {
   std::set<std::string> pinged{"b:2", "c:2"};
   own_host_ = "a";
