@@ -163,7 +163,8 @@ class LoopbackDemo(unittest.TestCase):
         installer = self.root / "tests/packages"
         installer.write_text('#!/bin/sh\nkill -INT "$PPID"\nexec sleep infinity\n')
         installer.chmod(0o755)
-        command = [*AS_USER, "env", "-iC", str(self.root), PATH, "deploy/demo/run"]
+        # A shell that starts the tests in the background makes them ignore SIGINT.
+        command = [*AS_USER, "env", "--default-signal=INT", "-iC", str(self.root), PATH, "deploy/demo/run"]
         stopped = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=False)
         self.assertIn("removing everything", stopped.stdout)
         self.assertEqual((stopped.returncode, stopped.stderr), (0, ""))
