@@ -10,6 +10,7 @@
 
 #include "daemon/alerting/health/episode.hpp"
 #include "daemon/alerting/health/explanation.hpp"
+#include "daemon/core/base/prose.hpp"
 
 namespace qw::journal {
 namespace {
