@@ -96,10 +96,10 @@ std::vector<Gap> find_gaps(const std::vector<Event>& events, const ReportOptions
     if (event.kind == Kind::daemon && event.what == "stopped") stopped = &event;
     if (event.kind == Kind::daemon && event.what == "started" && last) {
       const bool in_order = stopped != nullptr;
-      // Of a run that was killed the touched file tells until when it lived.
-      auto from = in_order
-                      ? stopped->at
-                      : std::max(*last, parse_timestamp(evidence_named(event, "last_alive")).value_or(*last));
+      // The journal's modification time shows when a killed daemon last ran. The previous event does not,
+      // because the new run can date an event before its own start.
+      const auto from =
+          in_order ? stopped->at : parse_timestamp(evidence_named(event, "last_alive")).value_or(*last);
       out.push_back({.from = std::min(from, event.at), .to = event.at, .in_order = in_order});
       stopped = nullptr;
     }

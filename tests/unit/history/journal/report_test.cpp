@@ -121,6 +121,15 @@ void hold_against(const std::string& name, const std::string& printed) {
   EXPECT_EQ(printed, expected) << "QW_UPDATE_GOLDEN=1 writes " << path;
 }
 
+TEST(Report, AnEventOfTheNewRunDoesNotShortenTheDowntime) {
+  Story story;
+  story.add(0, Kind::daemon, Change::happened, Severity::info, {}, "", "started", "the daemon has started");
+  story.add(100, Kind::alert, Change::began, Severity::warning, kEtcd, "Restored", "firing", "firing");
+  story.add(100, Kind::daemon, Change::happened, Severity::info, {}, "", "started", "the daemon has started",
+            {{"last_alive", print_timestamp(wall(60))}});
+  EXPECT_THAT(report_of(story.events, options(0, 200)), testing::HasSubstr("(40s): unclean shutdown"));
+}
+
 TEST(Report, TellsAnIncidentFromItsBeginningToItsEnd) {
   hold_against("incident.md", report_of(incident().events, options(0, 600)));
 }
