@@ -47,12 +47,18 @@ std::string_view IncidentState::disabled_alert() const {
 IncidentState state_of(const journal::IncidentRecord& incident, const View& view) {
   IncidentState state;
   if (incident.ended) return state;
-  for (const auto& problem : view.problems) {
-    if (problem->severity > journal::Severity::info && incident.open_symptoms.contains(problem->id))
-      state.problems.push_back(problem.get());
-  }
   for (const auto& alert : view.alerts.shown) {
     if (alert.firing && incident.open_symptoms.contains(alert.id)) state.alerts.push_back(&alert);
+  }
+  for (const auto& problem : view.problems) {
+    // The journal has closed a problem that is over, and only its alert still belongs to the incident.
+    const auto reports = [&problem](const AlertView* alert) {
+      return alert->name == problem->alert && alert->target == problem->target;
+    };
+    if (problem->severity > journal::Severity::info &&
+        (incident.open_symptoms.contains(problem->id) ||
+         (problem->is_over && std::ranges::any_of(state.alerts, reports))))
+      state.problems.push_back(problem.get());
   }
   // After a restart, the journal has the incident before its targets have been probed.
   if (state.problems.empty()) state.severity = incident.current_severity();

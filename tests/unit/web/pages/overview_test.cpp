@@ -338,6 +338,20 @@ TEST(IncidentCard, ShowsOneSentenceAndTheFirstStep) {
   EXPECT_THAT(text_in(view, "part-wrong"), HasSubstr("It was b:1"));
 }
 
+TEST(IncidentCard, KeepsAProblemThatIsOverWhileItsAlertStays) {
+  auto view = view_with({cluster(kPostgres)});
+  add_alert(view, "QuorumwatchSplitBrain", kPostgres, "kind", "unfenced").severity = Severity::critical;
+  add_incidents(view);
+  auto& split = add_condition(view, kPostgres, Kind::split_brain, "unfenced", "", "two leaders");
+  split.severity = Severity::critical;
+  split.alert = "QuorumwatchSplitBrain";
+  split.recovered_since = kNoon;
+  split.is_over = true;
+  const auto text = visible_in(view, "part-wrong");
+  EXPECT_TRUE(appear_in_order(text, "Two leaders (no longer observed)", "View incident"));
+  EXPECT_EQ(text.find("Problems and alerts"), text.rfind("Problems and alerts")) << "one card: " << text;
+}
+
 TEST(IncidentCard, TheSentenceAndTheFirstStepAreAboutTheSameTarget) {
   auto view = dead_host();
   auto& split = add_condition(view, kEtcd, Kind::split_brain, "unfenced", "", "two leaders");
