@@ -355,7 +355,7 @@ IncidentIndex::EntryPtr IncidentIndex::choose(const TargetState& target, const E
   }
   if (same_alert) return current(same_alert);
   if (const auto& [subject, incident] = target.last_pending;
-      event.kind == Kind::alert && subject == event.subject) {
+      incident && event.kind == Kind::alert && subject == event.subject) {
     if (auto entry = current(incident); entry->is_open()) return entry;
   }
   // A member can fail long after a minor problem of that member began.
