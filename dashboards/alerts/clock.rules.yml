@@ -86,7 +86,7 @@ groups:
         expr: max without (code) (quorumwatch_problem{code="clock_outlier"}) == 2
         labels:
           severity: warning
-          fault: 'clock fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
+          fault: 'clock fault (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A member's clock offset exceeds the warning threshold.
           description: >-
@@ -106,7 +106,7 @@ groups:
         expr: max without (code) (quorumwatch_problem{code="own_clock_outlier"}) == 2
         labels:
           severity: warning
-          fault: 'clock fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
+          fault: 'clock fault (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: The quorumwatch host's clock disagrees with the majority of members.
           description: >-
@@ -131,7 +131,7 @@ groups:
         for: 15m
         labels:
           severity: warning
-          fault: 'clock fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
+          fault: 'clock fault (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Clock offset has been too uncertain to verify for 15 minutes.
           description: >-
@@ -158,7 +158,7 @@ groups:
         for: 30s
         labels:
           severity: warning
-          fault: 'clock fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
+          fault: 'clock fault (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A member's clock was stepped (time jump).
           description: >-
@@ -179,7 +179,7 @@ groups:
         for: 15m
         labels:
           severity: warning
-          fault: 'clock fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
+          fault: 'clock fault (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A member reports that its clock is not synchronised.
           description: >-

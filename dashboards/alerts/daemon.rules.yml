@@ -55,7 +55,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="host_partitioned"}) == 2
         labels:
           severity: warning
-          fault: '{{ if $labels.kind }}several hosts: {{ else }}{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ end }}network fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
+          fault: '{{ if $labels.kind }}several hosts: {{ else }}{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ end }}network fault (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A host is cut off from its peers (network partition).
           description: >-
@@ -72,7 +72,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code=~"link_failing|link_degraded"}) == 2
         labels:
           severity: warning
-          fault: '{{ if $labels.kind }}several hosts: {{ else }}{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ end }}network fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
+          fault: '{{ if $labels.kind }}several hosts: {{ else }}{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ end }}network fault (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A network path is cut, unstable or degraded.
           description: >-
@@ -89,7 +89,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="leader_disk_fault"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}disk fault on {{ $labels.host }}{{ else }}disk fault{{ end }}{{ else }}disk fault{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}disk fault{{ if $labels.target }}{{ if $labels.host }} on {{ $labels.host }}{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A disk is faulty on a host that runs a leader.
           description: >-
@@ -106,7 +106,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="disk_fault"}) == 2
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}disk fault{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}disk fault{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: A disk is faulty.
           description: >-
@@ -123,7 +123,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_blocked"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}probing blocked on {{ $labels.host }}{{ else }}probing blocked{{ end }}{{ else }}probing blocked{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}probing blocked{{ if $labels.target }}{{ if $labels.host }} on {{ $labels.host }}{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: quorumwatch cannot probe its targets.
           description: >-
@@ -140,7 +140,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code="probing_at_risk"}) == 2
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}probing blocked{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}probing blocked{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: quorumwatch may soon be unable to probe its targets.
           description: >-
@@ -174,7 +174,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:daemon_problem{code=~"target_down|target_unobserved"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}{{ if $labels.host }}target down on {{ $labels.host }}{{ else }}target down{{ end }}{{ else }}target down{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: {{ if $labels.scope }}target down{{ if $labels.host }} on {{ $labels.host }}{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: All members of the target are unreachable or return errors.
           description: >-
@@ -198,7 +198,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="member_unanswered"}) == 2
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}member unanswered{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: warnings{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A member of the target is unreachable.
           description: >-
@@ -222,7 +222,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="monitoring_incomplete"}) == 2
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}monitoring incomplete{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}monitoring incomplete{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: Monitoring of the target is incomplete.
           description: >-
@@ -243,7 +243,7 @@ groups:
         for: 5m
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}monitoring incomplete{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}monitoring incomplete{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
           part: verdict
           reason: unsupported
         annotations:
@@ -263,7 +263,7 @@ groups:
         keep_firing_for: 10m
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}memory near limit{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}memory near limit{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: The quorumwatch daemon may exceed its memory limit during an outage.
           description: >-
@@ -279,7 +279,7 @@ groups:
         for: 5m
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}loop lag{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}loop lag{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: The quorumwatch event loop lagged in the last 5 minutes (CPU starvation).
           description: >-
@@ -299,7 +299,7 @@ groups:
           and max by (system, target) (quorumwatch_probe_rounds_missed_total - quorumwatch_probe_rounds_missed_total offset 90s) == 0)
         labels:
           severity: warning
-          fault: 'quorumwatch: rounds missed{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
+          fault: 'quorumwatch: rounds missed (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: quorumwatch skipped probe rounds of a target.
           description: >-
@@ -316,7 +316,7 @@ groups:
         for: 1m
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}config not loaded{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}config not loaded{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: quorumwatch configuration reload failed.
           description: >-
@@ -333,7 +333,7 @@ groups:
         for: 5m
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}members not found{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}members not found{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: Service discovery for a target's members is failing.
           description: >-
@@ -362,7 +362,7 @@ groups:
           or quorumwatch_started_after_failure == 1 and time() - process_start_time_seconds < 3600
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}task failed{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}task failed{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: quorumwatch crashed or was killed, and has restarted.
           description: >-
@@ -378,7 +378,7 @@ groups:
         expr: increase(quorumwatch_series_dropped_total[15m]) > 0
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}series dropped{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}series dropped{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: quorumwatch dropped series because the series limit was reached.
           description: >-
@@ -392,7 +392,7 @@ groups:
         expr: increase(quorumwatch_wall_clock_jumps_total[15m]) > 0
         labels:
           severity: warning
-          fault: 'clock fault{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}'
+          fault: 'clock fault (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: The wall clock of the quorumwatch host was stepped (time jump).
           description: >-
@@ -417,7 +417,7 @@ groups:
         for: 1m
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}notifications fail on {{ $labels.host }}{{ else }}notifications fail{{ end }}{{ else }}notifications fail{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}notifications fail{{ if $labels.target }}{{ if $labels.host }} on {{ $labels.host }}{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: quorumwatch cannot deliver alerts to any Alertmanager.
           description: >-
@@ -436,7 +436,7 @@ groups:
         for: 1m
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}notifications fail{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}notifications fail{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: quorumwatch cannot deliver alerts to one of its Alertmanagers.
           description: >-
@@ -451,7 +451,7 @@ groups:
         for: 5m
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}rule fails{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}rule fails{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: quorumwatch rule evaluations failed in the last 5 minutes.
           description: >-
@@ -465,7 +465,7 @@ groups:
         for: 5m
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}alert state not saved{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}alert state not saved{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: quorumwatch failed to save alert state to disk in the last 5 minutes.
           description: >-
@@ -486,7 +486,7 @@ groups:
         for: 10m
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}peers silent{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}peers silent{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: Peer quorumwatch daemons are unreachable.
           description: >-

@@ -22,7 +22,7 @@ groups:
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code="split_brain"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}split brain{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: split brain{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A split brain was detected.
           description: >-
@@ -103,7 +103,7 @@ groups:
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code="isolated_leader"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if eq $labels.system "redis" }}split brain{{ else }}{{ if $labels.scope }}partial outage{{ else }}outage{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: {{ if eq $labels.system "redis" }}split brain{{ else }}{{ if $labels.scope }}partial outage{{ else }}outage{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A leader accepts writes while it is cut off from the majority.
           description: >-
@@ -128,7 +128,7 @@ groups:
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code="identity_split"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}lost or inconsistent data{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: lost or inconsistent data{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Members of one target report different cluster IDs.
           description: >-
@@ -150,7 +150,7 @@ groups:
         for: 1h
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}members of another cluster{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}members of another cluster{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: A standby belongs to a different cluster than its leader.
           description: >-
@@ -175,7 +175,7 @@ groups:
         for: 30s
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}stale leader{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}stale leader{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: A former leader still claims leadership (stale leader).
           description: >-
@@ -192,7 +192,7 @@ groups:
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"quorum_lost|failover_quorum_lost"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if eq $labels.system "redis" }}no failover{{ else }}{{ if $labels.scope }}partial outage{{ else }}outage{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: {{ if eq $labels.system "redis" }}no failover{{ else }}{{ if $labels.scope }}partial outage{{ else }}outage{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Cluster has lost quorum.
           description: >-
@@ -224,7 +224,7 @@ groups:
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"no_leader|lock_not_held"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}partial outage{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: {{ if $labels.scope }}partial outage{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Cluster has no leader.
           description: >-
@@ -257,7 +257,7 @@ groups:
         expr: quorumwatch:scraped:election_storm
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}election storm on {{ $labels.host }}{{ else }}election storm{{ end }}{{ else }}election storm{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}election storm{{ if $labels.target }}{{ if $labels.host }} on {{ $labels.host }}{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Cluster has more than 10 leader elections per minute.
           description: >-
@@ -323,7 +323,7 @@ groups:
           unless on (system, target) ALERTS{alertname="QuorumwatchUnplannedElections", alertstate="firing"})
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}unplanned elections{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}unplanned elections{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: Cluster had repeated leader elections, or a lock keeps expiring.
           description: >-
@@ -372,7 +372,7 @@ groups:
         expr: max without (code) (quorumwatch_problem{code="quorum_at_risk"}) == 2
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}quorum at risk{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: warnings{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Cluster will lose quorum if one more voter fails.
           description: >-
@@ -400,7 +400,7 @@ groups:
         for: 2m
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}leader views disagree{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}leader views disagree{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: Members disagree about which member is the leader.
           description: >-
@@ -421,7 +421,7 @@ groups:
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"sentinels_unreachable|sentinels_in_tilt"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if eq $labels.system "redis" }}no failover{{ else }}{{ if $labels.target }}{{ if $labels.host }}no fail over on {{ $labels.host }}{{ else }}no fail over{{ end }}{{ else }}no fail over{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: {{ if eq $labels.system "redis" }}no failover{{ else }}no fail over{{ if $labels.host }} on {{ $labels.host }}{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Redis Sentinel cannot perform a failover.
           description: >-
@@ -443,7 +443,7 @@ groups:
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code=~"alarm_active|shard_alarm_active"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}{{ if $labels.host }}alarm active on {{ $labels.host }}{{ else }}alarm active{{ end }}{{ else }}alarm active{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: {{ if $labels.scope }}alarm active{{ if $labels.host }} on {{ $labels.host }}{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A disk, memory or corruption alarm is active, and the cluster rejects writes.
           description: >-
@@ -465,7 +465,7 @@ groups:
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code="slots_unserved"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}partial outage{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: partial outage{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Redis Cluster hash slots have no master.
           description: >-
@@ -493,7 +493,7 @@ groups:
         for: 10m
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}shard without replica{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}shard without replica{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: A shard has no replica.
           description: >-
@@ -521,7 +521,7 @@ groups:
         expr: quorumwatch:scraped:leader_without_lock
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}leader without lock on {{ $labels.host }}{{ else }}leader without lock{{ end }}{{ else }}leader without lock{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}leader without lock{{ if $labels.target }}{{ if $labels.host }} on {{ $labels.host }}{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: An instance is acting as leader without holding its lock.
           description: >-
@@ -547,7 +547,7 @@ groups:
         expr: max without (code) (quorumwatch:scraped:leadership_problem{code="locks_unavailable"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}{{ if $labels.host }}locks unavailable on {{ $labels.host }}{{ else }}locks unavailable{{ end }}{{ else }}locks unavailable{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: {{ if $labels.scope }}locks unavailable{{ if $labels.host }} on {{ $labels.host }}{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Lock reads are failing or timing out.
           description: >-
@@ -572,7 +572,7 @@ groups:
         for: 5m
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}lock not in use{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}lock not in use{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: A configured lock has never been seen held.
           description: >-
@@ -592,7 +592,7 @@ groups:
         expr: quorumwatch:scraped:leader_stalled
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}leader stalled on {{ $labels.host }}{{ else }}leader stalled{{ end }}{{ else }}leader stalled{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}leader stalled{{ if $labels.target }}{{ if $labels.host }} on {{ $labels.host }}{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Leader is not making progress.
           description: >-
@@ -613,7 +613,7 @@ groups:
           and increase(quorumwatch_lock_canary_failures_total[15m]) > 2.5
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}lock canary fails{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}lock canary fails{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: Lock canary failed to acquire locks in the last 15 minutes.
           description: >-

@@ -20,7 +20,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="writes_failing"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}{{ if $labels.host }}writes failing on {{ $labels.host }}{{ else }}writes failing{{ end }}{{ else }}writes failing{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: {{ if $labels.scope }}writes failing{{ if $labels.host }} on {{ $labels.host }}{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: Writes to the cluster fail.
           description: >-
@@ -45,7 +45,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="member_writes_failing"}) == 2
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}warnings{{ else }}writes failing{{ end }}{{ else }}{{ if $labels.target }}warnings{{ else }}outage{{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: warnings{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A member cannot write, but other members serve the clients.
           description: >-
@@ -64,7 +64,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="reads_failing"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}{{ if $labels.host }}reads failing on {{ $labels.host }}{{ else }}reads failing{{ end }}{{ else }}reads failing{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: {{ if $labels.scope }}reads failing{{ if $labels.host }} on {{ $labels.host }}{{ end }}{{ else }}outage{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: The cluster responds, but reads fail.
           description: >-
@@ -87,7 +87,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch_problem{code="member_reads_failing"}) == 2
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.scope }}{{ if $labels.target }}warnings{{ else }}reads failing{{ end }}{{ else }}{{ if $labels.target }}warnings{{ else }}outage{{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: warnings{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A member cannot serve reads, but other members can.
           description: >-
@@ -114,7 +114,7 @@ groups:
         for: 4m
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}service slow{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}service slow{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: The cluster serves reads or writes slowly.
           description: >-
@@ -155,7 +155,7 @@ groups:
           == last_over_time(quorumwatch:restarts:rapid[35m]) == quorumwatch_member_restarts_total)
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}member restarting{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}member restarting{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: A member restarted repeatedly.
           description: >-
@@ -174,7 +174,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="cluster_reset"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}lost or inconsistent data{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: lost or inconsistent data{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: The cluster has a new identity or has lost its log.
           description: >-
@@ -193,7 +193,7 @@ groups:
         expr: max without (code, instance, node, pod) (quorumwatch:scraped:service_problem{code="member_diverged"}) == 2
         labels:
           severity: critical
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}lost or inconsistent data{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+          fault: '{{ $labels.system }} {{ $labels.target }}: lost or inconsistent data{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
         annotations:
           summary: A member holds different data than its peers.
           description: >-
@@ -220,7 +220,7 @@ groups:
         for: 5m
         labels:
           severity: warning
-          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}headroom low{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+          fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}headroom low{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
         annotations:
           summary: A member is close to a hard limit.
           description: >-

@@ -8,6 +8,7 @@
 #include <span>
 #include <utility>
 
+#include "daemon/alerting/health/problem.hpp"
 #include "daemon/core/model/fault_label.hpp"
 
 namespace qw {
@@ -49,8 +50,10 @@ std::string template_of_part(const PartOfFault& part, const Labels& known, Label
   if (then == otherwise) return otherwise;
   const auto condition =
       value.empty() ? fmt::format("$labels.{}", label) : fmt::format("eq $labels.{} \"{}\"", label, value);
-  return fmt::format("{{{{ if {} }}}}{}{}{}{{{{ end }}}}", condition, then,
-                     otherwise.empty() ? "" : "{{ else }}", otherwise);
+  if (then.starts_with(otherwise))
+    return fmt::format("{}{{{{ if {} }}}}{}{{{{ end }}}}", otherwise, condition,
+                       then.substr(otherwise.size()));
+  return fmt::format("{{{{ if {} }}}}{}{{{{ else }}}}{}{{{{ end }}}}", condition, then, otherwise);
 }
 
 void set_template(std::vector<rules::NamedTemplate>& templates, std::string_view name,
@@ -65,9 +68,15 @@ void set_template(std::vector<rules::NamedTemplate>& templates, std::string_view
 rules::RulePtr with_fault_templates(const rules::Rule& rule, const std::string& name) {
   Labels known{{"alertname", rule.name}};
   for (const auto& label : rule.labels) known.set(label.name, label.text.text());
+  // Prometheus parses a template again for each alert in each evaluation, so it omits what cannot occur.
+  const bool has_target =
+      !rule.codes.empty() && health::code_of(rule.codes.front()).group != health::Group::cause;
+  if (has_target && known.get("target").empty()) known.set("target", "{{ $labels.target }}");
+  auto of_subject = known;
+  if (has_target && known.get("system").empty()) of_subject.set("system", "{{ $labels.system }}");
   auto out = std::make_shared<rules::Rule>(rule);
   set_template(out->labels, name,
-               template_of_part(&faults::Fault::subject, known, kTestsOfSubject) +
+               template_of_part(&faults::Fault::subject, of_subject, kTestsOfSubject) +
                    template_of_part(&faults::Fault::harm, known, kTestsOfHarm) +
                    template_of_part(&faults::Fault::qualifiers, known, kTestsOfHarm));
 

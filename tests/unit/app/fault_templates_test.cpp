@@ -7,6 +7,7 @@
 #include <set>
 
 #include "daemon/alerting/health/alerts.hpp"
+#include "daemon/alerting/health/problem.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/rules/builtin_rules.hpp"
 #include "daemon/alerting/rules/scraped_series.hpp"
@@ -57,6 +58,9 @@ TEST(FaultTemplates, YieldWhatTheDaemonSends) {
   ASSERT_GT(alerts.size(), 100U);
   for (const auto& rule : alerts) {
     for (const auto& series : example_series()) {
+      const bool is_about_target =
+          !rule->codes.empty() && health::code_of(rule->codes.front()).group != health::Group::cause;
+      if (is_about_target && series.get("system").empty()) continue;  // The verdict exports no such series.
       auto labels = series;
       labels.set("alertname", rule->name);
       for (const auto& label : rule->labels) labels.set(label.name, label.text.text());
