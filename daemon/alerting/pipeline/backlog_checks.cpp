@@ -14,24 +14,26 @@ TargetId target_of(const Labels& alert) {
   return {.system = std::string(alert.get("system")), .name = std::string(alert.get("target"))};
 }
 
-/// The symptoms of one group keep each other's alerts.
+/// Whether the problem keeps the alert firing, as the other symptoms of the alert's group do.
+bool keeps_alert(const health::Problem& problem, const health::Code& of_alert) {
+  return problem.code->alert == of_alert.alert ||
+         (problem.code->group != health::Group::none && problem.code->group == of_alert.group);
+}
+
 bool is_alert_over(const health::Problems& problems, std::string_view alert) {
   const auto own = std::ranges::find_if(problems, [alert](const health::Problem& problem) {
     return problem.code->alert == alert && problem.stage == health::Stage::reported;
   });
   return own != problems.end() && own->code->impact != health::Impact::data &&
          std::ranges::all_of(problems, [&](const health::Problem& other) {
-           const bool is_related = other.code->alert == alert || (other.code->group != health::Group::none &&
-                                                                  other.code->group == own->code->group);
-           return !is_related || health::is_long_over(other);
+           return !keeps_alert(other, *own->code) || health::is_long_over(other);
          });
 }
 
-/// The problems of that group keep the alert firing. Nothing if it has no group.
-std::optional<health::Group> group_of(const Labels& alert) {
+/// Null for the alert of a plain rule.
+const health::Code* first_code_of(const Labels& alert) {
   const auto code = std::ranges::find(health::codes(), alert.get("alertname"), &health::Code::alert);
-  return code == health::codes().end() || code->group == health::Group::none ? std::nullopt
-                                                                             : std::optional(code->group);
+  return code == health::codes().end() ? nullptr : &*code;
 }
 
 }  // namespace
@@ -61,20 +63,15 @@ notify::BacklogChecks backlog_checks(const Pipeline& pipeline) {
   checks.is_unprobed = [&pipeline](const Labels& alert) {
     const auto target = target_of(alert);
     // Only the verdict can confirm an alert, so those of rules do not wait.
-    const auto raises_it = [&alert](const health::Code& code) {
-      return code.alert == alert.get("alertname");
-    };
-    return !target.name.empty() && !pipeline.series().last_round(target) &&
-           std::ranges::any_of(health::codes(), raises_it);
+    return !target.name.empty() && !pipeline.series().last_round(target) && first_code_of(alert) != nullptr;
   };
   checks.is_confirmed = [&pipeline](const Labels& alert) -> std::optional<bool> {
     const auto target = target_of(alert);
-    if (!pipeline.series().last_round(target)) return std::nullopt;
-    const auto group = group_of(alert);
+    const auto* const code = first_code_of(alert);
+    if (code == nullptr || !pipeline.series().last_round(target)) return std::nullopt;
     std::optional<health::State> state;
     for (const auto& problem : pipeline.engine().verdict().problems_of(target)) {
-      if (problem.code->alert == alert.get("alertname") || problem.code->group == group)
-        state = std::min(state.value_or(problem.state), problem.state);
+      if (keeps_alert(problem, *code)) state = std::min(state.value_or(problem.state), problem.state);
     }
     if (!state || state == health::State::unknown) return std::nullopt;
     return state == health::State::failing;
