@@ -69,7 +69,8 @@ constexpr MetricFamily kSidesFamily{
 constexpr MetricFamily kResolutionFamily{
     .name = "quorumwatch_problem_resolution_info",
     .type = MetricType::gauge,
-    .help = "1 in the two minutes before an alert ends without evidence. text is the annotation resolution.",
+    .help =
+        "1 in the two minutes before an alert resolves without evidence. text is the annotation resolution.",
     .labels = kLabelsOfDetails};
 
 constexpr MetricFamily kConsumerInUseFamily{

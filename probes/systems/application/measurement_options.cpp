@@ -112,7 +112,7 @@ void read_queue_names(config::Fields& fields, ApplicationOptions& options) {
 }
 
 void read_backlog(config::Fields& fields, ApplicationOptions& options) {
-  read_number(fields, Part::pending, "Number of messages that wait.", options);
+  read_number(fields, Part::pending, "Number of messages in the backlog.", options);
   read_duration(fields, Part::age, "Age of the oldest waiting message. This is a duration, not a timestamp.",
                 options, options.age_unit);
   read_number(fields, Part::consumed, "Position or counter of the messages that consumers have finished.",
