@@ -89,9 +89,7 @@ void cycle_of_rules(benchmark::State& state) {
       const auto began = cpu_time();
       const promql::StoreSource source(filled.index, Nanoseconds(0));
       const auto view = group.view(source);
-      const promql::Prefetched fetched(*group.group().rules[i]->expr, *view,
-                                       {.start = kEnd, .end = kEnd, .step = 0}, group.options());
-      group.apply(i, group.prepare(i, fetched, {}));
+      group.apply(i, group.prepare(i, *view, {}));
       longest = std::max(longest, cpu_time() - began);
     }
     benchmark::DoNotOptimize(group.finish());

@@ -1,11 +1,12 @@
 // The evaluator: any expression that parses comes to a value or to an error, within its limits, and the same
-// out of a prefetched copy of the data as out of the data.
+// out of a gathered copy of the data as out of the data.
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 #include <string_view>
 
 #include "daemon/alerting/promql/evaluator.hpp"
+#include "daemon/alerting/promql/gathered.hpp"
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/core/series/store.hpp"
 #include "tests/support/promql/memory_source.hpp"
@@ -58,12 +59,16 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* bytes, std::size_t siz
   options.expired = [&left] { return --left < 0; };
   const Millis now = kStart + 400'000;
   const qw::promql::Times instant{.start = now, .end = now, .step = 0};
-  if (qw::promql::reach(**expr, options) < 0) std::abort();
+  for (const auto& [name, reach] : qw::promql::reaches(**expr, options)) {
+    if (reach < 0) std::abort();
+  }
   left = 50;
   const auto direct = qw::promql::evaluate(**expr, data(), now, options);
-  const qw::promql::Prefetched prefetched(**expr, data(), instant, options);
+  qw::promql::Gathered gathered;
+  for (const auto& ask : qw::promql::asks_of(**expr, instant, options))
+    gathered.add(ask, data().fetch(ask.matchers, ask.from, ask.to, ask.need));
   left = 50;
-  if (!same(direct, qw::promql::evaluate(**expr, prefetched, now, options))) std::abort();
+  if (!same(direct, qw::promql::evaluate(**expr, gathered, now, options))) std::abort();
   left = 50;
   (void)qw::promql::evaluate_range(**expr, data(), {.start = now, .end = now + 300'000, .step = 61'000},
                                    options);

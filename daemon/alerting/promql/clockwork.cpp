@@ -2,6 +2,13 @@
 
 namespace qw::promql {
 
+Grid Clockwork::query_grid() const {
+  if (times_.step <= 0 || times_.end <= times_.start) return {.start = times_.start};
+  return {.start = times_.start,
+          .step = times_.step,
+          .count = static_cast<std::size_t>((times_.end - times_.start) / times_.step) + 1};
+}
+
 std::optional<Millis> Clockwork::resolve(const std::optional<At>& at) const {
   if (!at) return std::nullopt;
   switch (at->kind) {

@@ -36,13 +36,6 @@ Evaluation::Evaluation(const Source& source, Times times, const Options& options
   samples_.most = options.max_samples;
 }
 
-Grid Evaluation::query_grid() const {
-  if (times_.step <= 0) return {.start = times_.start};
-  return {.start = times_.start,
-          .step = times_.step,
-          .count = static_cast<std::size_t>((times_.end - times_.start) / times_.step) + 1};
-}
-
 // Every node may keep a Column while it evaluates its other operands, so each level of nesting counts as one.
 Result<Table> Evaluation::vector(const Expr& expr, const Grid& grid) {
   const auto column_bytes = grid.count * sizeof(double);
@@ -255,39 +248,6 @@ void Evaluation::note(Annotation::Kind kind, const std::string& text, Span span)
   const auto same = [&](const Annotation& one) { return one.kind == kind && one.text == text; };
   if (std::ranges::none_of(annotations_, same))
     annotations_.push_back({.kind = kind, .text = text, .span = span});
-}
-
-std::string go_quoted(std::string_view text) {
-  constexpr std::string_view kDigits = "0123456789abcdef";
-  std::string out = "\"";
-  while (!text.empty()) {
-    const auto next = next_code_point(text);
-    const auto byte = static_cast<unsigned char>(text[0]);
-    if (!next.valid || (byte < ' ' && byte != '\n' && byte != '\t' && byte != '\r') || byte == 0x7f) {
-      out += {'\\', 'x', kDigits[byte >> 4], kDigits[byte & 15]};
-      text.remove_prefix(1);
-      continue;
-    }
-    switch (byte) {
-      case '\n':
-        out += "\\n";
-        break;
-      case '\t':
-        out += "\\t";
-        break;
-      case '\r':
-        out += "\\r";
-        break;
-      case '"':
-      case '\\':
-        out += '\\';
-        [[fallthrough]];
-      default:
-        out += text.substr(0, next.size);
-    }
-    text.remove_prefix(next.size);
-  }
-  return out + '"';
 }
 
 bool is_label_name_for(const Evaluation& evaluation, std::string_view name) {

@@ -10,6 +10,7 @@
 #include "daemon/alerting/promql/children.hpp"
 #include "daemon/alerting/promql/evaluator.hpp"
 #include "daemon/alerting/promql/functions.hpp"
+#include "daemon/alerting/promql/literals.hpp"
 #include "daemon/alerting/promql/table.hpp"
 #include "daemon/core/base/error.hpp"
 
@@ -42,11 +43,12 @@ struct Interval {
   Millis to = 0;
 };
 
-/// What depends on times alone, for the evaluator, for Prefetched and for reach().
+/// What depends on times alone, for the evaluator, asks_of() and reaches().
 class Clockwork {
  public:
   Clockwork(Times times, const Options& options) : times_(times), closed_(options.closed_ranges) {}
 
+  Grid query_grid() const;
   /// The time that `@` names.
   std::optional<Millis> resolve(const std::optional<At>& at) const;
   /// The closed interval of points that is needed; `back` is the range or the lookback.
@@ -87,7 +89,7 @@ class Evaluation {
   /// Prometheus 2.x in all that differs.
   bool legacy() const { return options_.closed_ranges; }
   RowSpace& rows() { return rows_; }
-  Grid query_grid() const;
+  Grid query_grid() const { return clockwork_.query_grid(); }
 
   void warn(const std::string& text, Span span) { note(Annotation::Kind::warning, text, span); }
   void inform(const std::string& text, Span span) { note(Annotation::Kind::info, text, span); }
@@ -167,8 +169,6 @@ void warn_of_quantile(Evaluation& evaluation, double q, Span span);
 
 /// The quantile of numbers, which are sorted for it. NaN counts as the smallest.
 double quantile(double q, std::span<double> values);
-/// As Go prints text with %q.
-std::string go_quoted(std::string_view text);
 /// Whether 3.x (any UTF-8) or 2.x takes it as the name of a label.
 bool is_label_name_for(const Evaluation& evaluation, std::string_view name);
 /// The text of a string argument.

@@ -61,20 +61,6 @@ struct Ask {
 };
 std::vector<Ask> asks_of(const Expr& expr, Times times, const Options& options);
 
-/// The samples that an expression needs, taken out of a source: evaluating over it touches nothing else, so
-/// that a worker can do it.
-class Prefetched final : public Source {
- public:
-  Prefetched(const Expr& expr, const Source& source, Times times, const Options& options);
-  std::vector<Series> select(std::span<const store::Matcher> matchers, Millis from, Millis to) const override;
-  Selection fetch(std::span<const store::Matcher> matchers, Millis from, Millis to, Need need) const override;
-  std::size_t points() const;  ///< to tell what is small enough for the loop
-
- private:
-  struct Impl;
-  std::shared_ptr<const Impl> impl_;
-};
-
 /// Pure. Errors are the evaluation's ("many-to-many matching not allowed", too many samples), in Prometheus'
 /// words where it has some; ErrorKind::rejected unless it is too_large or timeout.
 Result<Answer> evaluate(const Expr& expr, const Source& source, Millis at, const Options& options);
@@ -83,10 +69,8 @@ Result<Answer> evaluate_range(const Expr& expr, const Source& source, Times time
 /// The error for a query that exceeds a limit of `most` samples, in Prometheus' words.
 std::unexpected<Error> too_many_samples(std::size_t most);
 
-/// How far back of the evaluation the expression looks, lookback included: what the store must keep for it. A
-/// fixed `@` time has no such bound and does not count.
-Millis reach(const Expr& expr, const Options& options);
-/// The same for each metric that it names; "" for selectors without a name, which may mean any.
+/// How far back the expression reads each metric, including the lookback, which is what the store must keep.
+/// "" stands for the selectors without a name. A fixed `@` time has no such bound and does not count.
 std::map<std::string, Millis> reaches(const Expr& expr, const Options& options);
 
 }  // namespace qw::promql

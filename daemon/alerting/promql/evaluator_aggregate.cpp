@@ -204,7 +204,7 @@ Result<Table> aggregate(Evaluation& evaluation, const Aggregate& node, const Gri
     parameter = std::move(*column);
   }
   if (node.op == AggregateOp::count_values && !is_label_name_for(evaluation, text_of(*node.parameter))) {
-    return fail(ErrorKind::rejected, "invalid label name " + go_quoted(text_of(*node.parameter)));
+    return fail(ErrorKind::rejected, "invalid label name " + quote(text_of(*node.parameter)));
   }
   auto input = evaluation.vector(*node.expr, grid);
   if (!input) return input;

@@ -29,7 +29,7 @@ Result<Table> count_values(Evaluation& evaluation, const Aggregate& node, Table 
     for (std::size_t i = 0; i < cells.size(); ++i) {
       if (is_absent(cells[i])) continue;
       // Labels are built once for each group, not for each sample.
-      const auto value = keeps_value ? print_shortest_decimal(cells[i]) : "";
+      const auto value = keeps_value ? print_decimal(cells[i]) : "";
       const auto number = groups.add(shared_hash + (keeps_value ? hash_pair(label, value) : 0));
       if (number == out.rows.size()) {
         out.add(keeps_value ? rows.set(shared, label, value) : shared, kAbsent);

@@ -17,7 +17,7 @@ struct Histogram {
 };
 
 std::string for_metric(std::string_view name) {
-  return name.empty() ? "" : " for metric name " + go_quoted(name);
+  return name.empty() ? "" : " for metric name " + quote(name);
 }
 
 std::vector<Histogram> histograms_of(Evaluation& evaluation, const Table& input, Span span) {
@@ -30,7 +30,7 @@ std::vector<Histogram> histograms_of(Evaluation& evaluation, const Table& input,
     const auto bound = bucket_bound(text);
     if (!bound) {
       evaluation.warn("PromQL warning: bucket label \"le\" is missing or has a malformed value of " +
-                          go_quoted(text) + for_metric(delayed ? name_of(input.rows[row]) : ""),
+                          quote(text) + for_metric(delayed ? name_of(input.rows[row]) : ""),
                       span);
       continue;
     }

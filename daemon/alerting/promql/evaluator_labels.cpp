@@ -15,7 +15,7 @@ constexpr std::size_t kMaxCapturingGroups = 100;
 Result<void> set_label(Evaluation& evaluation, Row& row, const std::string& name, const std::string& value) {
   if (value.size() > kMaxLabelValueBytes) {
     return fail(ErrorKind::too_large, fmt::format("the value of the label {} exceeds the limit of {} KiB",
-                                                  go_quoted(name), kMaxLabelValueBytes >> 10U));
+                                                  quote(name), kMaxLabelValueBytes >> 10U));
   }
   row = evaluation.rows().set(row, name, value);
   if (name == "__name__") row.drop_name = false;

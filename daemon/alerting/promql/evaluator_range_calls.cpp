@@ -83,7 +83,7 @@ void note_if_no_counter(Evaluation& evaluation, const Row& row, Span span) {
   evaluation.inform(
       "PromQL info: metric might not be a counter, name does not end in "
       "_total/_sum/_count/_bucket: " +
-          go_quoted(name),
+          quote(name),
       span);
 }
 

@@ -2,6 +2,7 @@
 #include <cstddef>
 #include <memory>
 #include <string>
+#include <unordered_map>
 #include <vector>
 
 #include "daemon/alerting/promql/evaluator.hpp"
@@ -13,26 +14,22 @@ namespace qw::promql {
 /// brings what was missing, and evaluates again. For one thread at a time.
 class Gathered final : public Source {
  public:
-  Gathered();
-  ~Gathered() override;
-  Gathered(const Gathered&) = delete;
-  Gathered& operator=(const Gathered&) = delete;
-
   void add(const Ask& ask, Selection selection);
   /// What was asked for and is not there, each once; forgets it.
   std::vector<Ask> take_missing();
-  std::size_t points() const;
-  std::size_t series() const;
+  std::size_t points() const { return points_; }
+  std::size_t series() const { return series_; }
 
-  std::vector<Series> select(std::span<const store::Matcher> matchers, Millis from, Millis to) const override;
   Selection fetch(std::span<const store::Matcher> matchers, Millis from, Millis to, Need need) const override;
 
  private:
-  struct Impl;
-  std::unique_ptr<Impl> impl_;
+  std::unordered_map<std::string, Selection> selections_;
+  mutable std::unordered_map<std::string, Ask> missing_;
+  std::size_t points_ = 0, series_ = 0;
 };
 
-/// Different for different questions.
-std::string key_of(std::span<const store::Matcher> matchers, Millis from, Millis to, Source::Need need);
+/// Identifies a selection, or without the further arguments, a selector.
+std::string key_of(std::span<const store::Matcher> matchers, Millis from = 0, Millis to = 0,
+                   Source::Need need = Source::Need::all);
 
 }  // namespace qw::promql

@@ -99,37 +99,32 @@ Result<double> parse_number(std::string_view text) {
   return value;
 }
 
+std::string print_scientific(double value) {
+  std::array<char, 32> text{};
+  return {text.data(), std::to_chars(text.begin(), text.end(), value, std::chars_format::scientific).ptr};
+}
+
 std::string print_decimal(double value) {
   if (std::isnan(value)) return "NaN";
   if (std::isinf(value)) return value > 0 ? "+Inf" : "-Inf";
-  std::array<char, 1100> buffer{};  // the smallest double has 1,074 digits behind the point at most
-  const auto written =
-      std::to_chars(buffer.data(), buffer.data() + buffer.size(), value, std::chars_format::fixed);
-  return {buffer.data(), written.ptr};
-}
-
-std::string print_shortest_decimal(double value) {
-  if (std::isnan(value)) return "NaN";
-  if (std::isinf(value)) return value > 0 ? "+Inf" : "-Inf";
-  char buffer[40];
-  const auto end =
-      std::to_chars(buffer, buffer + sizeof buffer, std::abs(value), std::chars_format::scientific).ptr;
-  const std::string text(buffer, end);
-  const auto e = text.find('e');
-  std::string digits = text.substr(0, e);
-  int point = 1;
-  std::from_chars(text.data() + e + (text[e + 1] == '+' ? 2 : 1), text.data() + text.size(), point);
-  ++point;  // before how many digits the point stands
-  if (digits.size() > 1) digits.erase(1, 1);
+  const auto text = print_scientific(std::abs(value));
+  auto digits = text.substr(0, text.find('e'));
+  const int point = std::stoi(text.substr(digits.size() + 1)) + 1;  // the number of digits before the point
+  std::erase(digits, '.');
   if (point <= 0) {
-    digits.insert(0, static_cast<std::size_t>(1 - point), '0');
-    digits.insert(1, ".");
-  } else if (static_cast<std::size_t>(point) < digits.size()) {
+    digits.insert(0, "0." + std::string(static_cast<std::size_t>(-point), '0'));
+  } else if (point < std::ssize(digits)) {
     digits.insert(static_cast<std::size_t>(point), ".");
   } else {
-    digits.append(static_cast<std::size_t>(point) - digits.size(), '0');
+    digits.resize(static_cast<std::size_t>(point), '0');
   }
   return std::signbit(value) ? "-" + digits : digits;
+}
+
+std::string print_value(double value) {
+  const bool has_exponent =
+      std::isfinite(value) && value != 0 && (std::abs(value) < 1e-4 || std::abs(value) >= 1e6);
+  return has_exponent ? print_scientific(value) : print_decimal(value);
 }
 
 std::string quote(std::string_view text, bool ascii_only) {

@@ -11,10 +11,12 @@ namespace qw::promql {
 /// Prometheus' words.
 Result<double> parse_number(std::string_view text);
 
-/// Never with an exponent ("1000000", "+Inf"), and reads back as the same value: Go's 'f' with precision -1.
+/// With the fewest digits that read back as the same value: "1.2345e+03". The value must be finite.
+std::string print_scientific(double value);
+/// The same digits without an exponent ("1000000", "+Inf"): Go's 'f' with precision -1.
 std::string print_decimal(double value);
-/// The same, but a large number has zeros after its shortest digits: 1e23 is a 1 and 23 zeros.
-std::string print_shortest_decimal(double value);
+/// A sample's value as Prometheus prints it (Go's %v of a float64): "1e+06", "+Inf", "NaN".
+std::string print_value(double value);
 
 /// In double quotes, with escapes: Go's %q, or its %+q, which escapes all beyond ASCII.
 std::string quote(std::string_view text, bool ascii_only = false);

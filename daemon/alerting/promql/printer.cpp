@@ -183,15 +183,4 @@ std::string print(const Labels& labels) {
   return out;
 }
 
-std::string print_value(double value) {
-  if (!std::isfinite(value)) return print_decimal(value);
-  std::array<char, 64> buffer{};
-  const auto written =
-      std::to_chars(buffer.data(), buffer.data() + buffer.size(), value, std::chars_format::scientific);
-  std::string text(buffer.data(), written.ptr);
-  const auto exponent = std::stoi(text.substr(text.find('e') + 1));
-  // Where Go changes over when it is asked for the shortest form.
-  return exponent < -4 || exponent >= 6 ? text : print_decimal(value);
-}
-
 }  // namespace qw::promql

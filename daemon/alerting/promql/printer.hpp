@@ -2,6 +2,7 @@
 #include <string>
 
 #include "daemon/alerting/promql/ast.hpp"
+#include "daemon/alerting/promql/literals.hpp"
 
 namespace qw::promql {
 
@@ -9,7 +10,5 @@ namespace qw::promql {
 std::string print(const Expr& expr);
 /// The label set as in `up{job="x"}`; without a name `{job="x"}`.
 std::string print(const Labels& labels);
-/// A sample's value as Prometheus prints it (Go's %v of a float64): "1e+06", "+Inf", "NaN".
-std::string print_value(double value);
 
 }  // namespace qw::promql

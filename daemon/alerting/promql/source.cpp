@@ -46,9 +46,4 @@ SeriesLabelsPtr share(Labels labels) {
   return std::make_shared<const SeriesLabels>(std::move(labels));
 }
 
-Source::Selection Source::fetch(std::span<const store::Matcher> matchers, Millis from, Millis to,
-                                Need /*need*/) const {
-  return std::make_shared<const std::vector<Series>>(select(matchers, from, to));
-}
-
 }  // namespace qw::promql

@@ -51,11 +51,8 @@ class Source {
   virtual ~Source() = default;
   /// Series that match, with their points in the closed interval [from, to]; each label set once, in any
   /// order.
-  virtual std::vector<Series> select(std::span<const store::Matcher> matchers, Millis from,
-                                     Millis to) const = 0;
-  /// The same for the evaluator. A source that holds such series already, or that can save work when only the
-  /// newest points are needed, overrides this.
-  virtual Selection fetch(std::span<const store::Matcher> matchers, Millis from, Millis to, Need need) const;
+  virtual Selection fetch(std::span<const store::Matcher> matchers, Millis from, Millis to,
+                          Need need) const = 0;
 };
 
 }  // namespace qw::promql

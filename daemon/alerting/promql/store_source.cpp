@@ -6,6 +6,7 @@
 #include <string_view>
 #include <utility>
 
+#include "daemon/alerting/promql/gathered.hpp"
 #include "daemon/core/base/pattern.hpp"
 #include "daemon/core/series/matchers.hpp"
 #include "daemon/core/series/track.hpp"
@@ -14,22 +15,6 @@ namespace qw::promql {
 namespace {
 
 constexpr std::int64_t kNanosPerMilli = 1'000'000;
-
-/// Different for different matchers.
-std::string key_of(std::span<const store::Matcher> matchers) {
-  constexpr std::size_t kUsualSize = 128;
-  std::string key;
-  key.reserve(kUsualSize);
-  for (const auto& matcher : matchers) {
-    key += matcher.label;
-    key += '\0';
-    key += static_cast<char>(matcher.type);
-    key += std::to_string(matcher.value.size());
-    key += ':';
-    key += matcher.value;
-  }
-  return key;
-}
 
 bool holds(const store::Matcher& matcher, std::string_view value) {
   const bool positive = matcher.type == store::MatchType::equal || matcher.type == store::MatchType::regex;
@@ -50,6 +35,11 @@ SteadyTime steady(Millis millis, Nanoseconds offset, std::int64_t further) {
   constexpr __int128_t kLow = std::numeric_limits<std::int64_t>::min();
   constexpr __int128_t kHigh = std::numeric_limits<std::int64_t>::max();
   return SteadyTime(Nanoseconds(static_cast<std::int64_t>(std::clamp(wanted, kLow, kHigh))));
+}
+
+/// A point belongs to the millisecond that it lies in.
+std::pair<SteadyTime, SteadyTime> steady_interval(Millis from, Millis to, Nanoseconds offset) {
+  return {steady(from, offset, 0), steady(to, offset, kNanosPerMilli - 1)};
 }
 
 Point shown(const store::Point& point, Nanoseconds offset) {
@@ -191,44 +181,12 @@ std::optional<std::vector<store::Matcher>> StoreIndex::Impl::for_store(
   return left;
 }
 
-StoreSource::Interval StoreSource::interval(Millis from, Millis to) const {
-  // A point belongs to the millisecond that it lies in.
-  return {.from = steady(from, offset_, 0), .to = steady(to, offset_, kNanosPerMilli - 1)};
-}
-
-Point StoreSource::point(const store::Point& point) const {
-  return shown(point, offset_);
-}
-
-std::vector<Source::Series> StoreSource::select(std::span<const store::Matcher> matchers, Millis from,
-                                                Millis to) const {
-  return *fetch(matchers, from, to, Need::all);
-}
-
 Source::Selection StoreSource::fetch(std::span<const store::Matcher> matchers, Millis from, Millis to,
                                      Need need) const {
-  const auto when = interval(from, to);
-  auto& index = *index_.impl_;
-  if (index.store.retention().count() == 0)
-    return std::make_shared<const std::vector<Series>>(without_history(matchers, when));
-  auto out = std::make_shared<std::vector<Series>>();
-  auto& found = index.find(matchers);
-  out->reserve(found.size());
-  for (auto& [track, labels] : found) {
-    std::vector<Point> points;
-    if (need == Need::newest) {
-      if (const auto newest = track->newest(when.from, when.to)) points.push_back(point(*newest));
-    } else {
-      points.reserve(track->points_between(when.from, when.to));
-      track->visit(when.from, when.to,
-                   [&](SteadyTime at, double value) { points.push_back(point({.at = at, .value = value})); });
-    }
-    if (points.empty()) continue;
-    if (!labels && found.size() <= kMostRemembered) labels = index.labels_of(track->series());
-    out->push_back({.labels = labels ? labels : share(with_name(*track->series(), index.added)),
-                    .points = std::move(points)});
-  }
-  return out;
+  StoreFetch whole(index_, offset_, {{matchers.begin(), matchers.end()}, from, to, need},
+                   StoreFetch::For::query);
+  whole.go_on(std::numeric_limits<std::size_t>::max());
+  return whole.take();
 }
 
 std::optional<store::Spread> StoreSource::spread(const VectorSelector& selector, Millis at,
@@ -279,15 +237,12 @@ bool StoreFetch::go_on(std::size_t points) {
   constexpr std::size_t kFreeRestarts = 8, kPointsOfSeries = 10;
   auto& index = *index_.impl_;
   if (index.store.retention().count() == 0) {
-    out_ = std::make_shared<std::vector<Source::Series>>(
-        *StoreSource(index_, offset_).fetch(ask_.matchers, ask_.from, ask_.to, ask_.need));
-    points_ = last_cost_ = out_->size();
+    take_last_rounds();
     return true;
   }
   if (version_ != index.store.tracks_version(ask_.matchers)) begin();
   if (restarts_ > kFreeRestarts) points <<= restarts_ - kFreeRestarts;
-  const auto from = steady(ask_.from, offset_, 0);
-  const auto to = steady(ask_.to, offset_, kNanosPerMilli - 1);
+  const auto [from, to] = steady_interval(ask_.from, ask_.to, offset_);
   const auto seen = user_ == For::rule ? store::Seen::marked : store::Seen::all;
   auto& found = index.find(ask_.matchers);
   const bool remembers = user_ == For::rule || found.size() <= kMostRemembered;
@@ -316,35 +271,33 @@ bool StoreFetch::go_on(std::size_t points) {
 std::vector<SeriesPtr> StoreSource::series(std::span<const store::Matcher> matchers, Millis from,
                                            Millis to) const {
   std::vector<SeriesPtr> out;
-  const auto when = interval(from, to);
+  const auto [first, last] = steady_interval(from, to, offset_);
   const auto& index = *index_.impl_;
   const auto asked = index.for_store(matchers);
   if (!asked) return out;
   if (index.store.retention().count() == 0) {
-    for (const auto& view : index.store.select(*asked, when.from, when.to)) out.push_back(view.series);
+    for (const auto& view : index.store.select(*asked, first, last)) out.push_back(view.series);
     return out;
   }
   for (const auto* const track : index.store.find(*asked)) {
-    if (track->newest(when.from, when.to)) out.push_back(track->series());
+    if (track->newest(first, last)) out.push_back(track->series());
   }
   return out;
 }
 
-/// The last rounds are all there is.
-std::vector<Source::Series> StoreSource::without_history(std::span<const store::Matcher> matchers,
-                                                         Interval when) const {
-  std::vector<Series> out;
+/// A store without retention has only the last rounds.
+void StoreFetch::take_last_rounds() {
   auto& index = *index_.impl_;
-  const auto asked = index.for_store(matchers);
-  if (!asked) return out;
-  for (const auto& view : index.store.select(*asked, when.from, when.to)) {
-    Series series{.labels = index.labels_of(view.series), .points = {}};
-    for (const auto& each : view.points) series.points.push_back(point(each));
-    out.push_back(std::move(series));
+  out_ = std::make_shared<std::vector<Source::Series>>();
+  const auto asked = index.for_store(ask_.matchers);
+  if (!asked) return;
+  const auto [from, to] = steady_interval(ask_.from, ask_.to, offset_);
+  for (const auto& view : index.store.select(*asked, from, to)) {
+    auto& series = out_->emplace_back(index.labels_of(view.series));
+    for (const auto& point : view.points) series.points.push_back(shown(point, offset_));
   }
-  if (index.swept != index.store.tracks_version() || index.labels.size() > 2 * index.store.series() + 64)
-    index.sweep();
-  return out;
+  points_ = last_cost_ = out_->size();
+  index.sweep();
 }
 
 }  // namespace qw::promql

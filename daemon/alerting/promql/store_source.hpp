@@ -56,7 +56,6 @@ class StoreSource final : public Source {
  public:
   StoreSource(StoreIndex& index, Nanoseconds offset) : index_(index), offset_(offset) {}
 
-  std::vector<Series> select(std::span<const store::Matcher> matchers, Millis from, Millis to) const override;
   Selection fetch(std::span<const store::Matcher> matchers, Millis from, Millis to, Need need) const override;
   /// The series that have a point in [from, to]; with_name() gives their labels, which any thread may do.
   std::vector<SeriesPtr> series(std::span<const store::Matcher> matchers, Millis from, Millis to) const;
@@ -65,13 +64,6 @@ class StoreSource final : public Source {
   std::optional<store::Spread> spread(const VectorSelector& selector, Millis at, Millis range) const;
 
  private:
-  struct Interval {
-    SteadyTime from, to;
-  };
-  Interval interval(Millis from, Millis to) const;
-  Point point(const store::Point& point) const;
-  std::vector<Series> without_history(std::span<const store::Matcher> matchers, Interval when) const;
-
   StoreIndex& index_;
   Nanoseconds offset_;
 };
@@ -97,6 +89,7 @@ class StoreFetch {
 
  private:
   void begin();
+  void take_last_rounds();
   SeriesLabelsPtr query_labels(const SeriesPtr& series);
 
   StoreIndex& index_;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <memory>
 
+#include "daemon/alerting/causes/incidents.hpp"
 #include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/system_profile.hpp"
@@ -48,8 +49,7 @@ std::string incident_of_alert(std::string_view alert, std::string_view system, s
     subject += " " + sanitize(part, kHashedBytes);
   // Each daemon has a host target of the same name.
   if (system == kHostSystem && !host.empty()) subject += " " + sanitize(host, kHashedBytes);
-  return fmt::format("{}-{:012x}", std::chrono::floor<std::chrono::seconds>(fired).time_since_epoch().count(),
-                     stable_hash(subject) & 0xffff'ffff'ffffU);
+  return causes::make_incident_id(fired, subject);
 }
 
 std::string incident_of_alert(const Labels& labels, WallTime fired) {

@@ -142,8 +142,7 @@ class Reader {
         reading_.problems.add(pair.place, pair.path,
                               fmt::format("invalid label name: {}", config::quote(pair.name)));
       }
-      out.push_back(
-          {pair.name, templates ? parse(pair) : Template::plain(pair.value), pair.node->place, false});
+      out.push_back({pair.name, templates ? parse(pair) : Template::plain(pair.value), pair.node->place});
     }
     return out;
   }
@@ -155,7 +154,7 @@ class Reader {
         reading_.problems.add(pair.place, pair.path,
                               fmt::format("invalid annotation name: {}", config::quote(pair.name)));
       }
-      out.push_back({pair.name, parse(pair), pair.node->place, false});
+      out.push_back({pair.name, parse(pair), pair.node->place});
     }
     std::ranges::sort(out, {}, &NamedTemplate::name);
     return out;

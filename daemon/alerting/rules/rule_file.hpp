@@ -20,7 +20,6 @@ struct NamedTemplate {
   std::string name;
   Template text;
   config::Place place;
-  bool of_group = false;  ///< a label that the group gives to all of its rules
 };
 
 struct Rule {

@@ -66,7 +66,8 @@ std::vector<TargetHealth> health_of(const promql::Source& source, Millis at) {
   const std::vector<store::Matcher> matchers{
       {.label = "__name__", .type = store::MatchType::equal, .value = std::string(metric::kProbeSuccess)}};
   std::vector<TargetHealth> out;
-  for (const auto& series : source.select(matchers, at - 300'000, at)) {
+  const auto probed = source.fetch(matchers, at - 300'000, at, promql::Source::Need::newest);
+  for (const auto& series : *probed) {
     out.push_back({.system = std::string(series.labels->labels.get("system")),
                    .target = std::string(series.labels->labels.get("target")),
                    .coverage = {.responded = series.points.back().value == 1}});

@@ -42,8 +42,8 @@ void ScriptedSource::write(const promql::SeriesLabelsPtr& labels, promql::Point 
   if (points.empty() || points.back().at < point.at) points.push_back(point);
 }
 
-std::vector<promql::Source::Series> ScriptedSource::select(std::span<const store::Matcher> matchers,
-                                                           promql::Millis from, promql::Millis to) const {
+promql::Source::Selection ScriptedSource::fetch(std::span<const store::Matcher> matchers, promql::Millis from,
+                                                promql::Millis to, Need /*need*/) const {
   std::vector<Series> out;
   const RuleSelector selector(matchers);
   const auto take = [&](const Line& line) {
@@ -57,7 +57,7 @@ std::vector<promql::Source::Series> ScriptedSource::select(std::span<const store
   } else if (const auto found = by_name_.find(selector.name()); found != by_name_.end()) {
     for (const auto i : found->second) take(lines_[i]);
   }
-  return out;
+  return std::make_shared<const std::vector<Series>>(std::move(out));
 }
 
 }  // namespace qw::rules

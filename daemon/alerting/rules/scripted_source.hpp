@@ -19,8 +19,8 @@ class ScriptedSource final : public promql::Source {
   /// What a rule writes; it is ignored where the series has a sample at that time or later already.
   void write(const promql::SeriesLabelsPtr& labels, promql::Point point);
 
-  std::vector<Series> select(std::span<const store::Matcher> matchers, promql::Millis from,
-                             promql::Millis to) const override;
+  Selection fetch(std::span<const store::Matcher> matchers, promql::Millis from, promql::Millis to,
+                  Need need) const override;
 
  private:
   struct Line {

@@ -95,11 +95,6 @@ promql::Source::Selection WrittenSamples::on_top_of(promql::Source::Selection un
   return out;
 }
 
-std::vector<promql::Source::Series> WrittenSource::select(std::span<const store::Matcher> matchers,
-                                                          promql::Millis from, promql::Millis to) const {
-  return *fetch(matchers, from, to, Need::all);
-}
-
 promql::Source::Selection WrittenSource::fetch(std::span<const store::Matcher> matchers, promql::Millis from,
                                                promql::Millis to, Need need) const {
   return written_.on_top_of(base_.fetch(matchers, from, to, need), matchers, from, to);

@@ -56,8 +56,6 @@ class WrittenSamples {
 class WrittenSource final : public promql::Source {
  public:
   WrittenSource(const promql::Source& base, const WrittenSamples& written) : base_(base), written_(written) {}
-  std::vector<Series> select(std::span<const store::Matcher> matchers, promql::Millis from,
-                             promql::Millis to) const override;
   Selection fetch(std::span<const store::Matcher> matchers, promql::Millis from, promql::Millis to,
                   Need need) const override;
 

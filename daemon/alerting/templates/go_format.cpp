@@ -2,11 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <array>
-#include <charconv>
 #include <chrono>
 #include <cmath>
-#include <cstdio>
+#include <format>
 
 #include "daemon/alerting/promql/literals.hpp"
 
@@ -14,30 +12,6 @@ namespace qw::rules {
 namespace {
 
 using std::chrono::floor;
-
-/// With the fewest digits that read back as the same value: "1.2345e+03".
-std::string scientific(double value) {
-  std::array<char, 64> text{};
-  const auto written =
-      std::to_chars(text.data(), text.data() + text.size(), value, std::chars_format::scientific);
-  return {text.data(), written.ptr};
-}
-
-template <class... Args>
-std::string c_format(const char* format, Args... args) {
-  std::string out(64, '\0');
-  for (;;) {
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Wformat-nonliteral"
-    const int size = std::snprintf(out.data(), out.size() + 1, format, args...);
-#pragma GCC diagnostic pop
-    if (static_cast<std::size_t>(size) <= out.size()) {
-      out.resize(static_cast<std::size_t>(size));
-      return out;
-    }
-    out.resize(static_cast<std::size_t>(size));
-  }
-}
 
 std::string print_labels(const Labels& labels) {
   std::string out = "map[";
@@ -51,21 +25,12 @@ std::string print_labels(const Labels& labels) {
 }  // namespace
 
 std::string go_float(double value, char verb, int precision) {
-  if (std::isnan(value)) return "NaN";
-  if (std::isinf(value)) return value > 0 ? "+Inf" : "-Inf";
-  if (precision < 0) {
-    const bool extreme = value != 0 && (std::abs(value) < 1e-4 || std::abs(value) >= 1e6);
-    if (verb == 'e' || (verb != 'f' && extreme)) return scientific(value);
-    return promql::print_shortest_decimal(value);
-  }
-  switch (verb) {
-    case 'e':
-      return c_format("%.*e", precision, value);
-    case 'f':
-      return c_format("%.*f", precision, value);
-    default:
-      return c_format("%.*g", precision, value);
-  }
+  if (!std::isfinite(value)) return promql::print_value(value);
+  if (verb == 'e')
+    return precision < 0 ? promql::print_scientific(value) : std::format("{:.{}e}", value, precision);
+  if (verb == 'f')
+    return precision < 0 ? promql::print_decimal(value) : std::format("{:.{}f}", value, precision);
+  return precision < 0 ? promql::print_value(value) : std::format("{:.{}g}", value, precision);
 }
 
 std::string go_time(const TemplateTime& time) {

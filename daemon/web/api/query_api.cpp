@@ -60,15 +60,15 @@ struct Outcome {
 };
 
 struct Evaluation {
-  Evaluation(QueryRequest request_, promql::Prefetched source_)
+  Evaluation(QueryRequest request_, std::shared_ptr<const promql::Gathered> source_)
       : request(std::move(request_)), source(std::move(source_)) {}
   QueryRequest request;
-  promql::Prefetched source;
+  std::shared_ptr<const promql::Gathered> source;
 
   void run(Outcome& into) const {
     const auto& times = request.times;
-    auto answer = request.range ? evaluate_range(*request.expr, source, times, request.options)
-                                : evaluate(*request.expr, source, times.start, request.options);
+    auto answer = request.range ? evaluate_range(*request.expr, *source, times, request.options)
+                                : evaluate(*request.expr, *source, times.start, request.options);
     if (!answer) return into.fail(api_error(answer.error()));
     into.take(answer_json(*answer, request.text, request.limit));
   }
@@ -149,7 +149,6 @@ Task<ServerReply> QueryApi::Impl::query(FormPtr form, bool range, bool compresse
       co_await gather(index, offset(), asks_of(*request->expr, request->times, request->options),
                       settings.max_points, *gathered);
   if (!fits) co_return error_reply(api_error(fits.error()));
-  promql::Prefetched taken(*request->expr, *gathered, request->times, request->options);
 
   // The worker sees it when nobody waits for the answer any more.
   const auto abandoned = std::make_shared<std::atomic<bool>>(false);
@@ -157,7 +156,7 @@ Task<ServerReply> QueryApi::Impl::query(FormPtr form, bool range, bool compresse
   request->options.expired = [abandoned, deadline] {
     return abandoned->load(std::memory_order_relaxed) || SystemClock().steady() >= deadline;
   };
-  const auto evaluation = std::make_shared<const Evaluation>(std::move(*request), std::move(taken));
+  const auto evaluation = std::make_shared<const Evaluation>(std::move(*request), gathered);
   std::function<void(Outcome&)> job = [evaluation](Outcome& into) { evaluation->run(into); };
   co_return co_await work(std::move(job), compressed, evaluation->request.timeout);
 }

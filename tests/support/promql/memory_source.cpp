@@ -51,11 +51,6 @@ bool MemorySource::matches(std::span<const store::Matcher> matchers, const Label
   });
 }
 
-std::vector<Source::Series> MemorySource::select(std::span<const store::Matcher> matchers, Millis from,
-                                                 Millis to) const {
-  return *fetch(matchers, from, to, Need::all);
-}
-
 Source::Selection MemorySource::fetch(std::span<const store::Matcher> matchers, Millis from, Millis to,
                                       Need need) const {
   for (const auto& [labels, why] : forbidden_) {

@@ -25,7 +25,6 @@ class MemorySource final : public Source {
   void clear();
   std::size_t size() const { return series_.size(); }
 
-  std::vector<Series> select(std::span<const store::Matcher> matchers, Millis from, Millis to) const override;
   Selection fetch(std::span<const store::Matcher> matchers, Millis from, Millis to, Need need) const override;
   /// Why the selections since the last question cannot be right, if they cannot.
   std::optional<std::string> take_forbidden() const;

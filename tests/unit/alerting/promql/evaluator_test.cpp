@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "daemon/alerting/promql/gathered.hpp"
 #include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/promql/printer.hpp"
 #include "daemon/alerting/promql/table.hpp"
@@ -22,20 +23,12 @@ using testing::HasSubstr;
 constexpr Millis kMinute = 60'000;
 constexpr Millis kNow = 100 * kMinute;
 
-/// Counts what it is asked.
-class CountingSource final : public Source {
- public:
-  explicit CountingSource(const Source& source) : source_(source) {}
-  std::vector<Series> select(std::span<const store::Matcher> matchers, Millis from,
-                             Millis to) const override {
-    ++asked;
-    return source_.select(matchers, from, to);
-  }
-  mutable int asked = 0;
-
- private:
-  const Source& source_;
-};
+Gathered gathered_for(const Expr& expr, const Source& source, Times times) {
+  Gathered out;
+  for (const auto& ask : asks_of(expr, times, {}))
+    out.add(ask, source.fetch(ask.matchers, ask.from, ask.to, ask.need));
+  return out;
+}
 
 /// `series` of metrics a and b over the last 30 minutes, a point a minute.
 MemorySource made_source(int series = 3) {
@@ -216,7 +209,7 @@ TEST(PromqlEvaluator, TakesSeriesWithVeryManyLabels) {
   EXPECT_EQ(instant("sum without (l00) (wide) unless ignoring (l00) (wide * 1)", source), "");
 }
 
-TEST(PromqlEvaluator, PrefetchedGivesTheSameAndAsksNothingMore) {
+TEST(PromqlEvaluator, TheGatheredSelectionsGiveTheSameResultAndLackNothing) {
   const auto data = made_source();
   const std::vector<std::string> cases = {"a",
                                           "a offset 5m + b @ 3000",
@@ -226,26 +219,29 @@ TEST(PromqlEvaluator, PrefetchedGivesTheSameAndAsksNothingMore) {
                                           "timestamp(a @ end()) or absent(none)",
                                           "topk(scalar(count(b)), a)"};
   for (const auto& text : cases) {
-    const CountingSource source(data);
     const auto expr = parsed(text);
-    const Prefetched once(*expr, source, {.start = kNow, .end = kNow, .step = 0}, {});
+    auto once = gathered_for(*expr, data, {.start = kNow, .end = kNow, .step = 0});
     const Times times{.start = kNow - 9 * kMinute, .end = kNow, .step = 3 * kMinute};
-    const Prefetched often(*expr, source, times, {});
-    const int asked = source.asked;
-    EXPECT_GT(asked, 0) << text;
+    auto often = gathered_for(*expr, data, times);
+    EXPECT_GT(once.series(), 0U) << text;
     EXPECT_EQ(print_answer(evaluate(*expr, once, kNow, {})), print_answer(evaluate(*expr, data, kNow, {})))
         << text;
     EXPECT_EQ(print_answer(evaluate_range(*expr, often, times, {})),
               print_answer(evaluate_range(*expr, data, times, {})))
         << text;
-    EXPECT_EQ(source.asked, asked) << text;
+    EXPECT_TRUE(once.take_missing().empty()) << text;
+    EXPECT_TRUE(often.take_missing().empty()) << text;
   }
-  const Prefetched three(*parsed("rate(a[10m])"), data, {.start = kNow, .end = kNow, .step = 0}, {});
+  const auto three = gathered_for(*parsed("rate(a[10m])"), data, {.start = kNow, .end = kNow, .step = 0});
   EXPECT_EQ(three.points(), 30U);
 }
 
 TEST(PromqlEvaluator, ReachIsHowFarItLooksBack) {
-  const auto back = [](const std::string& text) { return reach(*parsed(text), {}) / kMinute; };
+  const auto back = [](const std::string& text) {
+    Millis furthest = 0;
+    for (const auto& [name, reach] : reaches(*parsed(text), {})) furthest = std::max(furthest, reach);
+    return furthest / kMinute;
+  };
   EXPECT_EQ(back("a"), 5);
   EXPECT_EQ(back("1 + time()"), 0);
   EXPECT_EQ(back("a offset 10m"), 15);

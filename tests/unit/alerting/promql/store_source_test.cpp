@@ -12,6 +12,11 @@
 namespace qw::promql {
 namespace {
 
+std::vector<Source::Series> select_all(const Source& source, std::span<const store::Matcher> matchers,
+                                       Millis from, Millis to) {
+  return *source.fetch(matchers, from, to, Source::Need::all);
+}
+
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
@@ -89,10 +94,10 @@ TEST_F(StoreSourceTest, NewSeriesAreFoundAndEndedOnesShowTheirEnd) {
 TEST_F(StoreSourceTest, LabelsAreSharedFromLookToLook) {
   publish(seconds(1), 1);
   const StoreSource source(index_, kOffset);
-  const auto first = source.select(*parse_matchers("quorumwatch_leaders"), 0, 2'000'000'000);
+  const auto first = select_all(source, *parse_matchers("quorumwatch_leaders"), 0, 2'000'000'000);
   publish(seconds(2), 1);
   const auto second =
-      source.select(*parse_matchers("{target=\"x\",__name__=~\".*leaders\"}"), 0, 2'000'000'000);
+      select_all(source, *parse_matchers("{target=\"x\",__name__=~\".*leaders\"}"), 0, 2'000'000'000);
   ASSERT_EQ(first.size(), 1U);
   ASSERT_EQ(second.size(), 1U);
   EXPECT_EQ(first[0].labels, second[0].labels);
@@ -126,9 +131,9 @@ TEST_F(StoreSourceTest, TimesBeyondEveryClockAreNoOverflow) {
   constexpr Millis kLow = std::numeric_limits<Millis>::min();
   constexpr Millis kHigh = std::numeric_limits<Millis>::max();
   const StoreSource source(index_, kOffset);
-  EXPECT_EQ(source.select(*parse_matchers("quorumwatch_leaders"), kLow, kHigh).size(), 1U);
-  EXPECT_EQ(source.select(*parse_matchers("quorumwatch_leaders"), kHigh, kHigh).size(), 0U);
-  EXPECT_EQ(source.select(*parse_matchers("quorumwatch_leaders"), kLow, kLow).size(), 0U);
+  EXPECT_EQ(select_all(source, *parse_matchers("quorumwatch_leaders"), kLow, kHigh).size(), 1U);
+  EXPECT_EQ(select_all(source, *parse_matchers("quorumwatch_leaders"), kHigh, kHigh).size(), 0U);
+  EXPECT_EQ(select_all(source, *parse_matchers("quorumwatch_leaders"), kLow, kLow).size(), 0U);
 }
 
 TEST_F(StoreSourceTest, InPiecesIsTheSameAsAtOnce) {
@@ -161,14 +166,14 @@ TEST_F(StoreSourceTest, GatheredTellsWhatIsMissing) {
   publish(seconds(1), 1);
   Gathered gathered;
   const auto matchers = *parse_matchers("quorumwatch_leaders");
-  EXPECT_TRUE(gathered.select(matchers, 0, 2'000'000'000).empty());
+  EXPECT_TRUE(select_all(gathered, matchers, 0, 2'000'000'000).empty());
   const auto missing = gathered.take_missing();
   ASSERT_EQ(missing.size(), 1U);
   EXPECT_TRUE(gathered.take_missing().empty());
   const StoreSource source(index_, kOffset);
   gathered.add(missing[0],
                source.fetch(missing[0].matchers, missing[0].from, missing[0].to, missing[0].need));
-  EXPECT_EQ(gathered.select(matchers, 0, 2'000'000'000).size(), 1U);
+  EXPECT_EQ(select_all(gathered, matchers, 0, 2'000'000'000).size(), 1U);
   EXPECT_EQ(gathered.points(), 1U);
   EXPECT_TRUE(gathered.take_missing().empty());
 }

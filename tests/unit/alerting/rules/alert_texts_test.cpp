@@ -9,8 +9,11 @@ namespace {
 
 /// `down` has one series for each target, and `detail` has one in all.
 struct OutageSource final : promql::Source {
-  std::vector<Series> select(std::span<const store::Matcher> matchers, Millis /*from*/,
-                             Millis to) const override {
+  Selection fetch(std::span<const store::Matcher> matchers, Millis /*from*/, Millis to,
+                  Need /*need*/) const override {
+    return std::make_shared<const std::vector<Series>>(select(matchers, to));
+  }
+  std::vector<Series> select(std::span<const store::Matcher> matchers, Millis to) const {
     if (std::ranges::count(matchers, "detail", &store::Matcher::value) > 0) {
       ++detail_queries;
       return {{promql::share({{"__name__", "detail"}}), {{to, detail}}}};

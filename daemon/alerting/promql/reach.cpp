@@ -27,28 +27,7 @@ void walk(const Expr& expr, const Grid& grid, const Clockwork& clockwork, const 
   }
 }
 
-Grid grid_of(Times times) {
-  if (times.step <= 0 || times.end <= times.start) return {.start = times.start};
-  return {.start = times.start,
-          .step = times.step,
-          .count = static_cast<std::size_t>((times.end - times.start) / times.step) + 1};
-}
-
-bool same(std::span<const store::Matcher> a, std::span<const store::Matcher> b) {
-  return std::ranges::equal(a, b, [](const store::Matcher& x, const store::Matcher& y) {
-    return x.label == y.label && x.type == y.type && x.value == y.value;
-  });
-}
-
 }  // namespace
-
-struct Prefetched::Impl {
-  struct Entry {
-    Ask ask;
-    Selection selection;
-  };
-  std::vector<Entry> entries;
-};
 
 std::vector<Ask> asks_of(const Expr& expr, Times times, const Options& options) {
   std::vector<Ask> out;
@@ -56,39 +35,8 @@ std::vector<Ask> asks_of(const Expr& expr, Times times, const Options& options) 
   const auto note = [&out](const VectorSelector& selector, Interval interval, Source::Need need) {
     out.push_back({.matchers = selector.matchers, .from = interval.from, .to = interval.to, .need = need});
   };
-  walk(expr, grid_of(times), clockwork, options, note);
+  walk(expr, clockwork.query_grid(), clockwork, options, note);
   return out;
-}
-
-Prefetched::Prefetched(const Expr& expr, const Source& source, Times times, const Options& options) {
-  auto impl = std::make_shared<Impl>();
-  for (const auto& ask : asks_of(expr, times, options))
-    impl->entries.push_back(
-        {.ask = ask, .selection = source.fetch(ask.matchers, ask.from, ask.to, ask.need)});
-  impl_ = std::move(impl);
-}
-
-std::vector<Source::Series> Prefetched::select(std::span<const store::Matcher> matchers, Millis from,
-                                               Millis to) const {
-  return *fetch(matchers, from, to, Need::all);
-}
-
-Source::Selection Prefetched::fetch(std::span<const store::Matcher> matchers, Millis from, Millis to,
-                                    Need need) const {
-  for (const auto& [ask, selection] : impl_->entries) {
-    if (ask.from == from && ask.to == to && (ask.need == need || ask.need == Need::all) &&
-        same(ask.matchers, matchers))
-      return selection;
-  }
-  return std::make_shared<const std::vector<Series>>();
-}
-
-std::size_t Prefetched::points() const {
-  std::size_t points = 0;
-  for (const auto& entry : impl_->entries) {
-    for (const auto& series : *entry.selection) points += series.points.size();
-  }
-  return points;
 }
 
 std::map<std::string, Millis> reaches(const Expr& expr, const Options& options) {
@@ -106,12 +54,6 @@ std::map<std::string, Millis> reaches(const Expr& expr, const Options& options) 
   };
   walk(expr, {.start = kNow}, clockwork, options, look);
   return out;
-}
-
-Millis reach(const Expr& expr, const Options& options) {
-  Millis furthest = 0;
-  for (const auto& [name, back] : reaches(expr, options)) furthest = std::max(furthest, back);
-  return furthest;
 }
 
 }  // namespace qw::promql
