@@ -38,6 +38,7 @@ EXPECTED = {
     "opensearch-routine": [],
     "postgres-rollbacks": [],
     "rabbitmq-frozen-disk": [("WritesFailing", "critical", "publishers wait for confirmations")],
+    "rabbitmq-frozen-logs": [("WritesFailing", "critical", "entries of quorum queues wait")],
     "rabbitmq-full-queue": [
         ("QueueUnattended", "warning", "orders/new"),
         ("WritesFailing", "warning", "orders/new; also, new connections of the user guest fail"),

@@ -141,6 +141,11 @@ void RabbitmqLeaders::add_claims(const RabbitmqNodes& nodes, const RequestTimes&
 Task<void> RabbitmqLeaders::fetch_replicas(HttpMember& node, const RabbitmqNodes& nodes, Facts& into,
                                            SteadyTime deadline) {
   if (nodes.times.received < next_replicas_) co_return;
+  PendingWork entries{.member = {},
+                      .essential = true,
+                      .what = "entries of quorum queues wait to be committed",
+                      .may_be_routine = true};
+  std::uint64_t committed = 0;
   for (const auto& queue : busiest_) {
     // The request would block on a member that is down.
     if (!std::ranges::includes(nodes.running, queue.placement->members)) continue;
@@ -161,9 +166,16 @@ Task<void> RabbitmqLeaders::fetch_replicas(HttpMember& node, const RabbitmqNodes
       claim.claim = replica.node == queue.placement->leader ? Claim::leader : Claim::not_leader;
       claim.scope = rabbitmq_topic(queue.vhost, queue.name);
       into.positions.push_back(raft_position(claim, claim.scope, replica.committed));
+      if (claim.claim != Claim::leader) continue;
+      entries.asked = response->times;
+      entries.waiting += replica.appended - std::min(replica.appended, replica.committed);
+      committed += replica.committed;
     }
     if (nodes.question.risks) into.requirements.push_back(quorum_of_replicas(queue, response->value));
   }
+  // Unlike the broker's statistics, the logs keep the messages of a publisher that has timed out.
+  entries.progress = std::to_string(committed);
+  if (committed > 0) into.pending_work.push_back(std::move(entries));
 }
 
 }  // namespace qw::probes

@@ -36,7 +36,7 @@ class RabbitmqLeaders {
 
   /// Uses one node's view. A partitioned node lists no queues, so two leaders cannot be observed.
   void add_claims(const RabbitmqNodes& nodes, const RequestTimes& times, Facts& into) const;
-  /// Adds the positions of the members of the busiest queues.
+  /// Adds the positions of the members of the busiest queues, and the entries that wait for a commit.
   Task<void> fetch_replicas(HttpMember& node, const RabbitmqNodes& nodes, Facts& into, SteadyTime deadline);
 
  private:

@@ -89,7 +89,7 @@ class Column(Watching):
         if scenario in cls.untested:
             return "This scenario is untested, because its test does not yet run to completion."
         if scenario in cls.needs_write_check:
-            return "The daemon detects this disk fault only if the write check is enabled."
+            return "This version of the server shows the fault only to the write check."
         return cls.skips.get(scenario) or cls.skips.get(scenario.removesuffix(CHECKED))
 
     @classmethod

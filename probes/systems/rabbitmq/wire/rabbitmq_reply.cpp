@@ -248,7 +248,8 @@ Result<std::vector<RabbitmqReplica>> parse_rabbitmq_replicas(std::string_view bo
   for (auto& replica : root.list("")) {
     if (const auto committed = replica.if_count("Commit Index"))
       out.push_back({replica.name("Node Name"), *committed,
-                     replica.if_name("Membership").value_or("voter") == "voter"});
+                     replica.if_name("Membership").value_or("voter") == "voter",
+                     replica.if_count("Last Log Index").value_or(0)});
   }
   return root.finish(std::move(out));
 }

@@ -133,6 +133,7 @@ struct RabbitmqReplica {
   std::string node;
   std::uint64_t committed = 0;
   bool votes = true;
+  std::uint64_t appended = 0;  ///< the last entry of its log, which may not be on disk yet
 };
 Result<std::vector<RabbitmqReplica>> parse_rabbitmq_replicas(std::string_view body);
 
