@@ -50,13 +50,15 @@ class CrmMon {
   }
 
  private:
-  /// The constraints show what depends on a disabled resource. Empty if none is disabled, or on an error.
+  /// The constraints show what depends on a disabled resource or a ticket. Empty without either, or on an
+  /// error.
   Task<std::string> query_constraints(const std::string& status, SteadyTime deadline) {
     const auto is_target = [&status](const char* role) {
       return status.contains(std::string("target_role=\"") + role);
     };
-    if (std::ranges::none_of(kDisabledRoles, is_target)) co_return "";
-    std::vector<std::string> words{directory_ + "/cibadmin", "--query", "--scope", "constraints"};
+    if (std::ranges::none_of(kDisabledRoles, is_target) && !status.contains("<ticket ")) co_return "";
+    std::vector<std::string> words{directory_ + "/cibadmin", "--query", "--xpath",
+                                   "//constraints | //tickets"};
     const auto text = co_await program_output(context_, std::move(words), deadline);
     co_return text && text->contains("</constraints>") && !text->contains("<pacemaker-result") ? *text : "";
   }
@@ -197,7 +199,8 @@ const ProbeKind kPacemaker{
     .system = "pacemaker",
     .summary = "Pacemaker 2.0.3 to 3 and Corosync on this host, with a daemon on each node",
     .asks =
-        "crm_mon, crm_node and, while a resource is disabled, cibadmin --query on this host (requires the "
+        "crm_mon, crm_node and, while a resource is disabled or there are tickets, cibadmin --query on this "
+        "host (requires the "
         "haclient group and a read-only ACL), and the same "
         "output from the daemons in `peers`.",
     .metrics = pacemaker_families(),

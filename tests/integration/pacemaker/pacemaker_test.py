@@ -39,6 +39,13 @@ class Pacemaker(PacemakerPair):
         run("""cibadmin --create --scope constraints --xml-text '<rsc_order id="after" first="off" then="pings"/>'""")
         daemon.expect_values("q_pacemaker_clone_instances")
         daemon.expect_values("q_member_up", 1, 1)
+        # A ticket that no site has leaves the clone missing. Booth records the site that has it as `owner`.
+        run("""cibadmin --create --scope constraints --xml-text '<rsc_ticket id="site" rsc="pings" ticket="main"/>'""")
+        run("""cibadmin --delete --xml-text '<rsc_order id="after"/>'""")
+        run("crm_ticket --ticket main --set-attr owner --attr-value=-1")
+        daemon.expect_values("q_pacemaker_clone_instances", 0, 0)
+        run("crm_ticket --ticket main --set-attr owner --attr-value=1234567")
+        daemon.expect_values("q_pacemaker_clone_instances")
 
     def test_where_the_daemons_are_cut_too_it_is_a_danger(self):
         daemon = self.pair()

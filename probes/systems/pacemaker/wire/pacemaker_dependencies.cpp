@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <utility>
 #include <vector>
+#include "daemon/core/base/text.hpp"
 #include "probes/systems/pacemaker/wire/pacemaker_xml.hpp"
 
 namespace qw::wire {
@@ -19,13 +20,23 @@ bool is_mandatory_order(XmlAttributes has) {
          starts_resource(has["first-action"]) && starts_resource(has["then-action"]);
 }
 
+/// Whether a ticket is on standby, or booth has granted it to another site. If no site has a ticket, its
+/// resources run nowhere.
+bool is_withdrawn(XmlAttributes ticket) {
+  const auto owner = parse_int64(ticket["owner"]).value_or(-1);
+  return ticket.is("standby") || (!ticket.is("granted") && owner != -1 && owner != 0);
+}
+
 class ConstraintReader : public XmlReader {
  public:
   explicit ConstraintReader(PacemakerDependencies& into) : into_(into) {}
-  void read(std::string_view xml) { parse(xml); }
+  std::set<std::string> read(std::string_view xml) {
+    parse(xml);
+    return std::move(withdrawn_);
+  }
 
  private:
-  enum class Kind : std::uint8_t { none, order, colocation };
+  enum class Kind : std::uint8_t { none, order, colocation, ticket };
 
   void begin(std::string_view element, XmlAttributes has) override {
     if (element == "rsc_order" && is_mandatory_order(has)) {
@@ -34,6 +45,14 @@ class ConstraintReader : public XmlReader {
     } else if (element == "rsc_colocation" && (has["score"] == "INFINITY" || has["score"] == "+INFINITY")) {
       kind_ = Kind::colocation;
       if (!has["rsc"].empty()) constrain(has.name("rsc"), has.name("with-rsc"));
+    } else if (element == "rsc_ticket") {
+      kind_ = Kind::ticket;
+      ticket_ = "ticket " + has.name("ticket");
+      if (!has["rsc"].empty()) constrain(has.name("rsc"), ticket_);
+    } else if (element == "ticket_state" && is_withdrawn(has)) {
+      withdrawn_.insert("ticket " + has.name("id"));
+    } else if (element == "resource_ref" && kind_ == Kind::ticket) {
+      constrain(has.name("id"), ticket_);
     } else if (element == "resource_set" && kind_ != Kind::none) {
       begin_set(has);
     } else if (element == "resource_ref" && !set_.empty()) {
@@ -42,7 +61,7 @@ class ConstraintReader : public XmlReader {
   }
 
   void end(std::string_view element) override {
-    if (element != "rsc_order" && element != "rsc_colocation") return;
+    if (element != "rsc_order" && element != "rsc_colocation" && element != "rsc_ticket") return;
     kind_ = Kind::none;
     set_.clear();
   }
@@ -77,7 +96,8 @@ class ConstraintReader : public XmlReader {
 
   PacemakerDependencies& into_;
   Kind kind_ = Kind::none;
-  std::string set_, previous_set_, previous_;
+  std::string set_, previous_set_, previous_, ticket_;
+  std::set<std::string> withdrawn_;
   std::size_t sets_ = 0;
   bool applies_ = true, sequential_ = true, requires_all_ = true;
 };
@@ -88,9 +108,10 @@ void PacemakerDependencies::add(const std::string& dependent, const std::string&
   if (edges_.size() < kMaxDependencies) edges_.emplace(needed, dependent);
 }
 
-void PacemakerDependencies::add_constraints(std::string_view xml) {
-  if (const auto start = xml.find("<constraints"); start != std::string_view::npos)
-    ConstraintReader(*this).read(xml.substr(start));
+std::set<std::string> PacemakerDependencies::add_constraints(std::string_view xml) {
+  // cibadmin wraps several matches in one element.
+  const auto start = std::min(xml.find("<xpath-query"), xml.find("<constraints"));
+  return ConstraintReader(*this).read(xml.substr(std::min(start, xml.size())));
 }
 
 std::set<std::string> PacemakerDependencies::with_dependents(std::set<std::string> stopped) const {

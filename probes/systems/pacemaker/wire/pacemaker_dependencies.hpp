@@ -16,9 +16,10 @@ class PacemakerDependencies {
 
   /// Nothing is added beyond a size limit.
   void add(const std::string& dependent, const std::string& needed);
-  /// Adds the mandatory order and colocation constraints in the output of `cibadmin --query --scope
-  /// constraints`. Text that is not such a document adds nothing.
-  void add_constraints(std::string_view xml);
+  /// Adds the ticket constraints, and the mandatory order and colocation constraints, in the output of
+  /// `cibadmin --query`. Returns the tickets that this site is not meant to have, as names of dependencies.
+  /// Text that is not such a document adds nothing.
+  std::set<std::string> add_constraints(std::string_view xml);
   /// `stopped` and everything that depends on it, directly or not.
   std::set<std::string> with_dependents(std::set<std::string> stopped) const;
 

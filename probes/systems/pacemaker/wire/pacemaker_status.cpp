@@ -22,7 +22,7 @@ class StatusReader : public XmlReader {
  public:
   Result<PacemakerStatus> read(std::string_view constraints, std::string_view xml) {
     if (parse(xml) && !out_.nodes.empty()) {
-      dependencies_.add_constraints(constraints);
+      withdrawn_.merge(dependencies_.add_constraints(constraints));
       excuse_dependents();
       return std::move(out_);
     }
@@ -96,7 +96,7 @@ class StatusReader : public XmlReader {
 
     const bool enabled = !has.is("orphaned") && !has.is("removed") && !all_stopped_ && target != "stopped";
     if (clone_.bundle) {
-      if (!enabled) disabled_bundles_.insert(clone_.name);
+      if (!enabled) withdrawn_.insert(clone_.name);
       return;
     }
 
@@ -146,7 +146,7 @@ class StatusReader : public XmlReader {
 
   /// The scheduler stops everything that depends on a disabled resource, so none of that is missed.
   void excuse_dependents() {
-    auto stopped = disabled_bundles_;
+    auto stopped = withdrawn_;
     for (const auto& [name, resource] : out_.resources) {
       if (!resource.should_run && resource.nodes.empty()) stopped.insert(name);
     }
@@ -173,7 +173,7 @@ class StatusReader : public XmlReader {
   Clone clone_;
   Group group_;
   PacemakerDependencies dependencies_;
-  std::set<std::string> disabled_bundles_;
+  std::set<std::string> withdrawn_;       ///< bundles and tickets
   PacemakerResource* running_ = nullptr;  ///< on the nodes that follow
   bool all_stopped_ = false;
   std::string message_;

@@ -45,8 +45,8 @@ struct PacemakerStatus {
   std::set<std::string> not_fenced;           ///< nodes whose fencing failed
 };
 
-/// A line with the node's name, optionally the CIB's <constraints>, then what `crm_mon --output-as=xml`
-/// prints (Pacemaker 2.0.3 to 3). Errors: rejected, with crm_mon's words; protocol.
+/// A line with the node's name, optionally the CIB's constraints and tickets, then what `crm_mon
+/// --output-as=xml` prints (Pacemaker 2.0.3 to 3). Errors: rejected, with crm_mon's words; protocol.
 Result<PacemakerStatus> parse_pacemaker_status(std::string_view text);
 
 }  // namespace qw::wire

@@ -124,18 +124,18 @@ TEST_F(PacemakerNodes, ACloneCountsItsWorkingInstancesWhileTheNodeHasQuorum) {
 }
 
 /// The stopped resources that should run, if `off` is disabled.
-std::string missed_resources(std::string_view constraints) {
+std::string missed_resources(std::string_view constraints, std::string_view tickets = "") {
   const auto stopped = [](std::string_view id) {
     return fmt::format(R"(<resource id="{}" managed="true" target_role="{}"/>)", id,
                        id == "off" ? "Stopped" : "");
   };
-  const auto status = wire::parse_pacemaker_status(fmt::format(R"(a
-<constraints>{}</constraints>
+  const auto status = wire::parse_pacemaker_status(
+                          fmt::format(R"(a
+<xpath-query><constraints>{}</constraints><tickets>{}</tickets></xpath-query>
 <pacemaker-result><nodes><node name="a"/></nodes><resources><group id="g">{}{}{}</group><group id="h">{}{}</group>
 <clone id="c">{}</clone></resources></pacemaker-result>)",
-                                                               constraints, stopped("before"), stopped("off"),
-                                                               stopped("after"), stopped("h1"), stopped("h2"),
-                                                               stopped("cloned")))
+                                      constraints, tickets, stopped("before"), stopped("off"),
+                                      stopped("after"), stopped("h1"), stopped("h2"), stopped("cloned")))
                           .value();
   std::string out;
   for (const auto& [name, resource] : status.resources) out += resource.should_run ? name + " " : "";
@@ -164,6 +164,21 @@ TEST(PacemakerStatus, WhatNeedsADisabledResourceIsStoppedOnPurpose) {
   };
   for (const auto& [constraints, missed] : cases)
     EXPECT_EQ(missed_resources(constraints), missed) << constraints;
+}
+
+TEST(PacemakerStatus, WhatNeedsTheTicketOfAnotherSiteIsStoppedOnPurpose) {
+  const std::string_view constraints = R"(<rsc_ticket ticket="t" rsc="h"/>
+<rsc_ticket ticket="u"><resource_set><resource_ref id="c"/></resource_set></rsc_ticket>)";
+  const std::string all = "before h1 h2 cloned";
+  const std::pair<std::string, std::string> cases[] = {
+      {R"(<ticket_state id="t" granted="false" owner="-99"/>)", "before cloned"},
+      {R"(<ticket_state id="u" granted="true" standby="true"/>)", "before h1 h2 "},
+      {R"(<ticket_state id="t" granted="true" owner="99"/>)", all},
+      {R"(<ticket_state id="t" granted="false" owner="-1"/>)", all},
+      {R"(<ticket_state id="t" granted="false"/>)", all},
+  };
+  for (const auto& [tickets, missed] : cases)
+    EXPECT_EQ(missed_resources(constraints, tickets), missed) << tickets;
 }
 
 TEST(PacemakerQuorum, FollowsWhatTheClusterReports) {
