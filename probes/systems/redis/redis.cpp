@@ -418,7 +418,7 @@ Task<RedisResponse> RedisProbe::ask_node(Server& node, SteadyTime deadline) {
     node.connection.fall_back_to(ip->second, options_.tls);
   const auto own_writes = std::exchange(node.writes->changes, 0);
   node.connection.allow_renewal(connection_check_.has_connected(node.name));
-  const RedisPipeline pipeline = node_pipeline();
+  const auto& pipeline = node_pipeline();
   const auto exchange = co_await node.connection.exchange(pipeline, deadline);
   if (!exchange) co_return no_answer(node, since, exchange.error());
   node.warning = find_missing_rights(node.name, node.connection.username(), pipeline, *exchange);

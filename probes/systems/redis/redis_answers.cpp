@@ -46,15 +46,18 @@ std::optional<RedisClock> clock_in_info(const RedisExchange& exchange, std::size
 
 }  // namespace
 
-RedisPipeline node_pipeline() {
-  RedisPipeline pipeline;
-  pipeline.add({"PING"});
-  pipeline.add({"TIME"});
-  pipeline.add({"ROLE"});
-  pipeline.add({"INFO", "replication"});
-  pipeline.add({"INFO", "server"});
-  pipeline.add({"INFO", "persistence"});
-  return pipeline;
+const RedisPipeline& node_pipeline() {
+  static const auto kPipeline = [] {
+    RedisPipeline pipeline;
+    pipeline.add({"PING"});
+    pipeline.add({"TIME"});
+    pipeline.add({"ROLE"});
+    pipeline.add({"INFO", "replication"});
+    pipeline.add({"INFO", "server"});
+    pipeline.add({"INFO", "persistence"});
+    return pipeline;
+  }();
+  return kPipeline;
 }
 
 namespace {

@@ -71,7 +71,7 @@ struct RedisSentinelState {
 /// The state of one server, or the reason why it is unknown.
 using RedisResponse = std::variant<RedisNodeState, RedisSentinelState, Unanswered>;
 
-RedisPipeline node_pipeline();
+const RedisPipeline& node_pipeline();
 /// The answer to node_pipeline().
 RedisResponse read_node(const std::string& member, const RedisExchange& exchange);
 
