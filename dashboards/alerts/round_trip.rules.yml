@@ -202,12 +202,14 @@ groups:
           host: *host
           runbook_url: http://quorumwatch:10979/runbooks/QuorumwatchMethodDegraded
       # TCP throughput collapses at a retransmission rate of 1%. The second condition, about 100 segments, rules out chance.
-      # The third ends the alert soon after a repair. A peer is an address, so any reported link fault or dead host folds it.
+      # The third ends the alert soon after a repair. Segments that the peer had already received show no loss. A peer is an address, so any reported link fault or dead host folds it.
       - alert: QuorumwatchTcpRetransmits
         expr: >-
           rate(quorumwatch_tcp_retransmits_total[5m]) / rate(quorumwatch_tcp_segments_sent_total[5m]) > 0.01
           and rate(quorumwatch_tcp_retransmits_total[5m]) > 0.3
           and rate(quorumwatch_tcp_retransmits_total[2m]) > 0
+          unless (rate(quorumwatch_tcp_retransmits_total[5m]) - rate(quorumwatch_tcp_spurious_retransmits_total[5m]))
+          / rate(quorumwatch_tcp_segments_sent_total[5m]) <= 0.01
           unless on (instance) (quorumwatch:folded:reported{cause=~"bad_path|link_fault|host_unreachable|monitor_isolated"}
           unless on (instance) ALERTS{alertname="QuorumwatchTcpRetransmits", alertstate="firing"})
         for: 5m

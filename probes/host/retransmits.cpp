@@ -24,6 +24,13 @@ constexpr MetricFamily kRetransmits{
         "TCP segments that this host retransmitted to the peer, including SYNs and connections that have "
         "since closed. Starts at 0 when the peer gets its own series.",
     .labels = "peer port_class"};
+constexpr MetricFamily kSpurious{.name = "quorumwatch_tcp_spurious_retransmits_total",
+                                 .type = MetricType::counter,
+                                 .help =
+                                     "Retransmitted TCP segments that the peer reported as duplicates "
+                                     "(D-SACK), so the original was not lost. "
+                                     "A busy peer that delays its acknowledgements causes them.",
+                                 .labels = "peer port_class"};
 constexpr MetricFamily kSegments{
     .name = "quorumwatch_tcp_segments_sent_total",
     .type = MetricType::counter,
@@ -288,6 +295,7 @@ void Retransmits::append_readings(std::vector<Reading>& out) const {
       out.push_back({&family, labels, value});
     };
     add(kRetransmits, static_cast<double>(line.retransmits));
+    add(kSpurious, static_cast<double>(line.spurious));
     add(kSegments, static_cast<double>(line.segments));
     add(kSockets, static_cast<double>(line.sockets));
     if (line.min_rtt_us) add(kMinRtt, *line.min_rtt_us * 1e-6);
@@ -296,8 +304,7 @@ void Retransmits::append_readings(std::vector<Reading>& out) const {
 }
 
 std::span<const MetricFamily* const> Retransmits::families() {
-  static constexpr std::array<const MetricFamily*, 5> kFamilies{&kRetransmits, &kSegments, &kSockets,
-                                                                &kMinRtt, &kLost};
+  static constexpr std::array kFamilies{&kRetransmits, &kSpurious, &kSegments, &kSockets, &kMinRtt, &kLost};
   return kFamilies;
 }
 

@@ -36,11 +36,10 @@ void RetransmitsLedger::open(const wire::TcpSocket& socket, const PortSystems& s
   Group* group = group_of(key);
   if (group != nullptr) group->seen.add({.sockets = 1, .min_rtt_us = socket.min_rtt_us});
   if (const auto found = known_.find(socket.cookie); found != known_.end()) {
-    auto& known = found->second;
-    count(key, group, socket.segments_sent - known.segments, socket.retransmits - known.retransmits);
-    known = {.segments = socket.segments_sent, .retransmits = socket.retransmits, .look = look_};
+    count(key, group, socket, found->second);
+    found->second = {socket.segments_sent, socket.retransmits, socket.spurious, look_};
   } else if (remember(socket) && complete_) {
-    count(key, group, socket.segments_sent, socket.retransmits);
+    count(key, group, socket, {});
   }
 }
 
@@ -48,11 +47,10 @@ void RetransmitsLedger::closed(const wire::TcpSocket& socket, const PortSystems&
   ended_.insert(socket.cookie);
   const Key key = key_of(socket, systems);
   if (const auto found = known_.find(socket.cookie); found != known_.end()) {
-    count(key, group_of(key), socket.segments_sent - found->second.segments,
-          socket.retransmits - found->second.retransmits);
+    count(key, group_of(key), socket, found->second);
     known_.erase(found);
   } else if (complete_) {
-    count(key, group_of(key), socket.segments_sent, socket.retransmits);
+    count(key, group_of(key), socket, {});
   }
 }
 
@@ -84,6 +82,7 @@ std::vector<RetransmitsLedger::Line> RetransmitsLedger::lines() const {
                    .port_class = key.port_class,
                    .retransmits = group.counts.retransmits,
                    .segments = group.counts.segments,
+                   .spurious = group.counts.spurious,
                    .sockets = group.open.sockets,
                    .min_rtt_us = group.open.min_rtt_us});
   }
@@ -94,6 +93,7 @@ std::vector<RetransmitsLedger::Line> RetransmitsLedger::lines() const {
                    .port_class = port_class,
                    .retransmits = counts.retransmits,
                    .segments = counts.segments,
+                   .spurious = counts.spurious,
                    .sockets = open.sockets,
                    .min_rtt_us = open.min_rtt_us});
   }
@@ -117,12 +117,15 @@ RetransmitsLedger::Group* RetransmitsLedger::group_of(const Key& key) {
   return &group;
 }
 
-void RetransmitsLedger::count(const Key& key, Group* group, std::uint32_t segments,
-                              std::uint32_t retransmits) {
+void RetransmitsLedger::count(const Key& key, Group* group, const wire::TcpSocket& socket,
+                              const Known& before) {
+  const std::uint32_t segments = socket.segments_sent - before.segments;
+  const std::uint32_t retransmits = socket.retransmits - before.retransmits;
   if (group != nullptr) group->badness += retransmits * kRetransmitWeight + segments;
   Counts& counts = group != nullptr && group->own_line ? group->counts : others_[key.port_class];
   counts.segments += segments;
   counts.retransmits += retransmits;
+  counts.spurious += socket.spurious - before.spurious;
 }
 
 /// False when there are too many sockets: what this one does counts when it closes.
@@ -131,8 +134,7 @@ bool RetransmitsLedger::remember(const wire::TcpSocket& socket) {
     std::erase_if(known_, [this](const auto& one) { return one.second.look + kStaleLooks < look_; });
   }
   if (known_.size() >= limits_.sockets) return false;
-  known_[socket.cookie] = {
-      .segments = socket.segments_sent, .retransmits = socket.retransmits, .look = look_};
+  known_[socket.cookie] = {socket.segments_sent, socket.retransmits, socket.spurious, look_};
   return true;
 }
 

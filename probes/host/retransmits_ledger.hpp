@@ -41,6 +41,7 @@ class RetransmitsLedger {
     std::string port_class;  ///< a system, or kOther
     std::uint64_t retransmits = 0;
     std::uint64_t segments = 0;
+    std::uint64_t spurious = 0;
     std::uint64_t sockets = 0;                               ///< open in the last look
     std::optional<std::uint32_t> min_rtt_us = std::nullopt;  ///< of these
   };
@@ -53,6 +54,7 @@ class RetransmitsLedger {
   struct Counts {
     std::uint64_t retransmits = 0;
     std::uint64_t segments = 0;
+    std::uint64_t spurious = 0;
   };
   struct Key {
     std::array<std::uint8_t, 16> peer{};
@@ -77,11 +79,12 @@ class RetransmitsLedger {
   struct Known {
     std::uint32_t segments = 0;
     std::uint32_t retransmits = 0;
+    std::uint32_t spurious = 0;
     std::uint64_t look = 0;  ///< the last that showed it
   };
 
   Group* group_of(const Key& key);
-  void count(const Key& key, Group* group, std::uint32_t segments, std::uint32_t retransmits);
+  void count(const Key& key, Group* group, const wire::TcpSocket& socket, const Known& before);
   bool remember(const wire::TcpSocket& socket);
   void give_lines();
   void forget_idle(SteadyTime now);

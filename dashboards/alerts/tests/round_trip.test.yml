@@ -227,6 +227,10 @@ tests:
       - {series: 'quorumwatch_tcp_segments_sent_total{instance="cut-off",system="host",target="explained"}', values: "0+1000x20"}
       - {series: 'quorumwatch:folded:reported{instance="a",cause="bad_path"}', values: "1x20"}
       - {series: 'quorumwatch:folded:reported{instance="cut-off",cause="monitor_isolated"}', values: "1x20"}
+      - {series: 'quorumwatch_tcp_spurious_retransmits_total{system="host",target="broken",peer="10.0.0.2",port_class="etcd"}', values: "0+40x20"}
+      - {series: 'quorumwatch_tcp_retransmits_total{system="host",target="busy"}', values: "0+60x20"}
+      - {series: 'quorumwatch_tcp_spurious_retransmits_total{system="host",target="busy"}', values: "0+59x20"}
+      - {series: 'quorumwatch_tcp_segments_sent_total{system="host",target="busy"}', values: "0+1000x20"}
       - {series: 'quorumwatch_tcp_retransmits_total{system="host",target="few",peer="10.0.0.2",port_class="etcd"}', values: "0+1x20"}
       - {series: 'quorumwatch_tcp_segments_sent_total{system="host",target="few",peer="10.0.0.2",port_class="etcd"}', values: "0+2x20"}
     alert_rule_test:

@@ -53,6 +53,7 @@ bool fill_counts(const Counts& counts, TcpSocket& socket) {
   if (counts.size < offsetof(tcp_info, tcpi_segs_out) + sizeof counts.info.tcpi_segs_out) return false;
   socket.segments_sent = counts.info.tcpi_segs_out;
   socket.retransmits = counts.info.tcpi_total_retrans;
+  socket.spurious = counts.info.tcpi_dsack_dups;
   if (counts.size >= offsetof(tcp_info, tcpi_min_rtt) + sizeof counts.info.tcpi_min_rtt &&
       counts.info.tcpi_min_rtt != kNoRtt)
     socket.min_rtt_us = counts.info.tcpi_min_rtt;

@@ -19,6 +19,7 @@ struct TcpSocket {
   std::uint16_t peer_port = 0;
   std::uint32_t segments_sent = 0;
   std::uint32_t retransmits = 0;  ///< of these; lost SYNs count
+  std::uint32_t spurious = 0;     ///< of the retransmits, those that the peer reported as duplicates
   /// The shortest round trip of the last minutes; nothing before the first one.
   std::optional<std::uint32_t> min_rtt_us;
 };

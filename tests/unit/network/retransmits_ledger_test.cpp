@@ -95,6 +95,17 @@ TEST_F(RetransmitsLedgerTest, AConnectionThatEndsDuringALookCountsOnce) {
   EXPECT_EQ(line("10.0.0.1").retransmits, 1u);
 }
 
+TEST_F(RetransmitsLedgerTest, SpuriousRetransmitsAreCountedUntilTheSocketCloses) {
+  auto busy = socket(1, 1, 100, 10);
+  busy.spurious = 9;
+  look({busy});
+  busy.spurious = 12;
+  look({busy});
+  busy.spurious = 13;
+  ledger_.closed(busy, systems_);
+  EXPECT_EQ(line("10.0.0.1").spurious, 4u);
+}
+
 TEST_F(RetransmitsLedgerTest, ACountThatGoesRoundGoesOn) {
   look({socket(1, 1, 0xffff'fff0, 0)});
   look({socket(1, 1, 0x10, 0)});

@@ -49,6 +49,7 @@ tcp_info counts(std::uint32_t segments, std::uint32_t retransmits) {
   tcp_info info{};
   info.tcpi_segs_out = segments;
   info.tcpi_total_retrans = retransmits;
+  info.tcpi_dsack_dups = 2;
   info.tcpi_min_rtt = 250;
   return info;
 }
@@ -72,6 +73,7 @@ TEST(InetDiag, ReadsPeerPortsAndCounts) {
   EXPECT_EQ(socket.cookie, (1ull << 32) + 7);
   EXPECT_EQ(socket.segments_sent, 1000u);
   EXPECT_EQ(socket.retransmits, 3u);
+  EXPECT_EQ(socket.spurious, 2u);
   EXPECT_EQ(socket.min_rtt_us, 250u);
 }
 
