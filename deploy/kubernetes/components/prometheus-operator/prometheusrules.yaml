@@ -41,7 +41,7 @@ spec:
           for: 5m
           labels:
             severity: critical
-            fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}{{ if $labels.host }}daemon not scraped on {{ $labels.host }}{{ else }}daemon not scraped{{ end }}{{ else }}daemon not scraped{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
+            fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}daemon not scraped{{ if $labels.target }}{{ if $labels.host }} on {{ $labels.host }}{{ end }}{{ end }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}'
           annotations:
             summary: Prometheus cannot scrape any daemon that probes clusters.
             description: >-
@@ -59,7 +59,7 @@ spec:
           for: 5m
           labels:
             severity: warning
-            fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}daemon not scraped{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }}{{ if $labels.worsened }} (warning) (worsened: {{ $labels.worsened }}){{ else }} (warning){{ end }}{{ end }}'
+            fault: '{{ if $labels.target }}{{ if $labels.system }}{{ $labels.system }} {{ $labels.target }}: {{ else }}{{ $labels.target }}: {{ end }}{{ else }}{{ if $labels.host }}host {{ $labels.host }}: {{ else }}quorumwatch: {{ end }}{{ end }}{{ if $labels.target }}warnings{{ else }}daemon not scraped{{ end }}{{ if $labels.target }}{{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ else }} (warning){{ if $labels.worsened }} (worsened: {{ $labels.worsened }}){{ end }}{{ end }}'
           annotations:
             summary: Prometheus cannot scrape a daemon.
             description: >-
