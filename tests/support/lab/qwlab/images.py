@@ -21,7 +21,10 @@ def archive(name: str, programs: list[str], entrypoint: list[str]) -> bytes:
         if path is None:
             raise LabError(f"{program} is not installed (tests/packages installs it)")
         files["usr/bin/" + os.path.basename(program)] = path
-        files.update({library[1:]: library for library in re.findall(r"(/\S+) \(0x", run(["ldd", path], check=False))})
+        for library in re.findall(r"(/\S+) \(0x", run(["ldd", path], check=False)):
+            # The image has no ld.so.conf, so the loader would not find the compiler's runtime in /opt.
+            inside = library if library.startswith(("/lib", "/usr/lib")) else f"/usr/lib/{os.path.basename(library)}"
+            files[inside[1:]] = library
     layer = io.BytesIO()
     with tarfile.open(fileobj=layer, mode="w", dereference=True) as tar:
         for inside, path in files.items():
