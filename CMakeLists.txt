@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(quorumwatch VERSION 0.7.0 LANGUAGES CXX)
+project(quorumwatch VERSION 0.8.0 LANGUAGES CXX)
 option(BUILD_TESTING "Build the tests and benchmarks, which need GoogleTest and Google Benchmark" OFF)
 include(cmake/compiler.cmake)
 include(cmake/flags.cmake)

@@ -286,13 +286,14 @@ class SinceVerdict(SinceHistory):
     """The checks for a2f415b1 and later, which also store problems and incidents, and record a mesh in separate files."""
 
     targets = 7
+    incident_key = "incident"  # in the evidence of a cause
 
     def test_the_mesh_is_replayed_from_its_own_files(self):
         self.assertTrue(list((self.site.storage / "recording").glob("*.mesh.rec.gz")))
         self.check_replay()
 
     def test_the_link_of_every_stored_incident_opens(self):
-        ids = {dict(event.get("evidence", [])).get("incident") for event in self.stored_events()} - {None}
+        ids = {dict(event.get("evidence", [])).get(self.incident_key) for event in self.stored_events()} - {None}
         self.assertTrue(ids)
         self.start()
         for incident in ids:
@@ -352,8 +353,8 @@ class Release060(SinceWaitingProblems, unittest.TestCase):
     name, version = "0.6.0", "0.6.0"
 
 
-class Release070(SinceWaitingProblems, unittest.TestCase):
-    name, version = "0.7.0", "0.7.0"
+class SinceConsumerHistory(SinceWaitingProblems):
+    """The checks for 0.7.0 and later."""
 
     def consumer_history(self):
         """The key, the position and the pause in seconds of the only consumer."""
@@ -369,6 +370,15 @@ class Release070(SinceWaitingProblems, unittest.TestCase):
         *new_place, new_pause = self.consumer_history()
         self.assertEqual(new_place, place)
         self.assertGreater(new_pause, pause)
+
+
+class Release070(SinceConsumerHistory, unittest.TestCase):
+    name, version = "0.7.0", "0.7.0"
+
+
+class Release080(SinceConsumerHistory, unittest.TestCase):
+    name, version = "0.8.0", "0.8.0"
+    incident_key = "fault"
 
 
 class Fixtures(unittest.TestCase):

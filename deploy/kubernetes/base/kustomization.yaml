@@ -16,4 +16,4 @@ configMapGenerator:
     files: [quorumwatch.yml]
 images:
   # An overlay names the registry: `kustomize edit set image quorumwatch=REGISTRY/quorumwatch:VERSION`. ../render writes the tag.
-  - {name: quorumwatch, newTag: 0.7.0}
+  - {name: quorumwatch, newTag: 0.8.0}
