@@ -8,7 +8,7 @@
 #include <span>
 #include <utility>
 
-#include "daemon/alerting/health/problem.hpp"
+#include "daemon/alerting/rules/shipped_rules.hpp"
 #include "daemon/core/model/fault_label.hpp"
 
 namespace qw {
@@ -69,8 +69,7 @@ rules::RulePtr with_fault_templates(const rules::Rule& rule, const std::string& 
   Labels known{{"alertname", rule.name}};
   for (const auto& label : rule.labels) known.set(label.name, label.text.text());
   // Prometheus parses a template again for each alert in each evaluation, so it omits what cannot occur.
-  const bool has_target =
-      !rule.codes.empty() && health::code_of(rule.codes.front()).group != health::Group::cause;
+  const bool has_target = rules::always_has_target(rule);
   if (has_target && known.get("target").empty()) known.set("target", "{{ $labels.target }}");
   auto of_subject = known;
   if (has_target && known.get("system").empty()) of_subject.set("system", "{{ $labels.system }}");

@@ -48,4 +48,8 @@ void recognize_shipped_rules(RuleGroup& group) {
   group.fingerprint = fingerprint_of(group);
 }
 
+bool always_has_target(const Rule& rule) {
+  return !rule.codes.empty() && health::code_of(rule.codes.front()).group != health::Group::cause;
+}
+
 }  // namespace qw::rules

@@ -11,4 +11,7 @@ namespace qw::rules {
 ///   the name in `alerting.group_label`.
 void recognize_shipped_rules(RuleGroup& group);
 
+/// Whether each alert of the rule has the labels `system` and `target`. That is known only for the verdict's.
+bool always_has_target(const Rule& rule);
+
 }  // namespace qw::rules

@@ -7,7 +7,6 @@
 #include <set>
 
 #include "daemon/alerting/health/alerts.hpp"
-#include "daemon/alerting/health/problem.hpp"
 #include "daemon/alerting/loading/rule_files.hpp"
 #include "daemon/alerting/rules/builtin_rules.hpp"
 #include "daemon/alerting/rules/scraped_series.hpp"
@@ -58,9 +57,7 @@ TEST(FaultTemplates, YieldWhatTheDaemonSends) {
   ASSERT_GT(alerts.size(), 100U);
   for (const auto& rule : alerts) {
     for (const auto& series : example_series()) {
-      const bool is_about_target =
-          !rule->codes.empty() && health::code_of(rule->codes.front()).group != health::Group::cause;
-      if (is_about_target && series.get("system").empty()) continue;  // The verdict exports no such series.
+      if (rules::always_has_target(*rule) && series.get("system").empty()) continue;
       auto labels = series;
       labels.set("alertname", rule->name);
       for (const auto& label : rule->labels) labels.set(label.name, label.text.text());
