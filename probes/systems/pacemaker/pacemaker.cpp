@@ -45,8 +45,8 @@ class CrmMon {
     constexpr long kMaxAtOnce = 8;
     const auto turn = turns_;
     if (turn.use_count() > kMaxAtOnce) co_return fail(ErrorKind::internal, "too many concurrent requests");
-    auto text = co_await query(deadline);
-    co_return text;
+    const auto text = co_await query(deadline);
+    co_return text.transform(wire::without_exit_reasons);
   }
 
  private:

@@ -2,6 +2,7 @@
 """Two nodes of Pacemaker without fencing lose the link between them."""
 
 from integration.pacemaker.pacemaker_pair import PacemakerPair
+from support.waiting import eventually
 from support.watching import main
 
 
@@ -46,6 +47,29 @@ class Pacemaker(PacemakerPair):
         daemon.expect_values("q_pacemaker_clone_instances", 0, 0)
         run("crm_ticket --ticket main --set-attr owner --attr-value=1234567")
         daemon.expect_values("q_pacemaker_clone_instances")
+
+    def test_a_bundle_that_runs_nowhere_pages(self):
+        daemon = self.pair()
+        # Without discovery, no node calls a container runtime.
+        self.shell(
+            """cibadmin --modify --allow-create --xml-text '<configuration>"""
+            """<resources><bundle id="shop"><docker image="shop" replicas="2"/></bundle></resources><constraints>"""
+            """<rsc_location id="ban" rsc="shop" resource-discovery="never"><rule id="all" score="-INFINITY">"""
+            """<expression id="any" attribute="#uname" operation="defined"/></rule></rsc_location></constraints></configuration>'""",
+            self.inside[0],
+        )
+        daemon.expect_alert("CloneStopped", "shop")
+        self.shell(
+            "crm_resource --resource shop --meta --set-parameter target-role --parameter-value Stopped", self.inside[0]
+        )
+        daemon.expect_values('q_pacemaker_clone_instances{scope="shop"}')
+
+    def test_peers_get_no_exit_reasons(self):
+        daemon = self.pair()
+        self.shell("crm_resource --resource vip --fail --node pacemaker-2", self.inside[0])
+        eventually(lambda: self.assertIn("<failure ", daemon.get("/api/v1/local/pacemaker")))
+        self.assertRegex(self.shell("crm_mon --output-as=xml", self.inside[0]), 'exitreason="[^"]')
+        self.assertNotIn("exitreason", daemon.get("/api/v1/local/pacemaker"))
 
     def test_where_the_daemons_are_cut_too_it_is_a_danger(self):
         daemon = self.pair()

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 #include "daemon/core/base/letters.hpp"
+#include "daemon/core/base/pattern.hpp"
 #include "daemon/core/base/shown_name.hpp"
 #include "daemon/core/base/text.hpp"
 #include "probes/systems/pacemaker/wire/pacemaker_dependencies.hpp"
@@ -70,6 +71,9 @@ class StatusReader : public XmlReader {
 
   void end(std::string_view element) override {
     if (element == "group") group_ = {};
+    // A replica consists of a container, the resource in it, and its connection and address.
+    if (element == "replica" && clone_.bundle && std::exchange(clone_.replica_works, true))
+      ++out_.clones[clone_.name].instances;
     if (path_.size() == clone_.depth) clone_ = {};
     if (!path_.empty()) path_.pop_back();
   }
@@ -95,8 +99,13 @@ class StatusReader : public XmlReader {
     }
 
     const bool enabled = !has.is("orphaned") && !has.is("removed") && !all_stopped_ && target != "stopped";
+    // An instance that failed to stop is blocked, and reported as unmanaged.
+    const bool is_managed = has.is("managed") || (has.is("blocked") && has.is("failed"));
+    const bool works = has.is("active") && (!has.is("failed") || has.is("failure_ignored"));
     if (clone_.bundle) {
       if (!enabled) withdrawn_.insert(clone_.name);
+      out_.clones[clone_.name].should_run |= enabled && is_managed;
+      clone_.replica_works &= works;
       return;
     }
 
@@ -104,15 +113,13 @@ class StatusReader : public XmlReader {
     add_dependencies(name);
     if (clone_.depth > 0 && !clone_.promotable) {
       auto& clone = out_.clones[name];
-      // An instance that failed to stop is blocked, and reported as unmanaged.
-      clone.should_run |= enabled && (has.is("managed") || (has.is("blocked") && has.is("failed")));
-      if (has.is("active") && (!has.is("failed") || has.is("failure_ignored"))) ++clone.instances;
+      clone.should_run |= enabled && is_managed;
+      if (works) ++clone.instances;
       return;
     }
 
     auto& resource = out_.resources[name];
     resource.promotable = clone_.promotable;
-    const bool is_managed = has.is("managed") || (has.is("blocked") && has.is("failed"));
     resource.should_run = is_managed && enabled && target != "unpromoted" && target != "slave";
     // A machine that migrates runs on two nodes between the steps, too.
     const bool migrates =
@@ -139,7 +146,6 @@ class StatusReader : public XmlReader {
     const auto id = operation.substr(0, operation.rfind(fmt::format("_{}_", has["task"])));
     const auto clone = out_.clones.find(without_instance(id));
     if (clone == out_.clones.end()) return;
-    // `exitreason` is the resource agent's own text, which can quote a command line or a database's error.
     clone->second.failure =
         sanitize(fmt::format("{} failed on {}: {}", has["task"], has["node"], has["exitstatus"]), 300);
   }
@@ -167,6 +173,7 @@ class StatusReader : public XmlReader {
     std::size_t depth = 0;  ///< 0 outside a clone
     bool promotable = false, bundle = false;
     std::string name = {};
+    bool replica_works = true;  ///< as far as the current replica of a bundle has been read
   };
   PacemakerStatus out_;
   std::vector<std::string> path_;
@@ -180,6 +187,11 @@ class StatusReader : public XmlReader {
 };
 
 }  // namespace
+
+std::string without_exit_reasons(std::string_view text) {
+  static const auto kExitReason = Pattern::compile(R"( exit-?reason="[^"]*")").value();
+  return kExitReason.replace_all(text, "");
+}
 
 Result<PacemakerStatus> parse_pacemaker_status(std::string_view text) {
   const auto self = text.substr(0, text.find('\n'));

@@ -49,4 +49,7 @@ struct PacemakerStatus {
 /// --output-as=xml` prints (Pacemaker 2.0.3 to 3). Errors: rejected, with crm_mon's words; protocol.
 Result<PacemakerStatus> parse_pacemaker_status(std::string_view text);
 
+/// Removes the words of resource and fence agents, which can quote a command line or a database's error.
+std::string without_exit_reasons(std::string_view text);
+
 }  // namespace qw::wire

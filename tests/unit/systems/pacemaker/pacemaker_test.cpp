@@ -123,6 +123,28 @@ TEST_F(PacemakerNodes, ACloneCountsItsWorkingInstancesWhileTheNodeHasQuorum) {
   EXPECT_FALSE(seen_("pacemaker_clone_instances"));
 }
 
+TEST(PacemakerStatus, AReplicaOfABundleWorksOnlyIfAllItsResourcesDo) {
+  const auto replica = [](std::string_view inner) {
+    return fmt::format(
+        R"(<replica><resource id="db" managed="true" {}/><resource id="b-podman-0" managed="true" active="true"/></replica>)",
+        inner);
+  };
+  const auto text = fmt::format(R"(a
+<pacemaker-result><nodes><node name="a"/></nodes><resources><bundle id="b">{}{}{}</bundle></resources></pacemaker-result>)",
+                                replica(R"(active="false")"), replica(R"(active="true")"),
+                                replica(R"(active="true" failed="true")"));
+  const auto status = wire::parse_pacemaker_status(text).value();
+  EXPECT_TRUE(status.clones.at("b").should_run);
+  EXPECT_EQ(status.clones.at("b").instances, 1U);
+}
+
+TEST(PacemakerStatus, PeersGetNoWordsOfAgents) {
+  EXPECT_EQ(
+      wire::without_exit_reasons(
+          R"(<failure exitreason="psql &quot;secret&quot;" task="start"/><fence_event exit-reason="-p secret"/>)"),
+      R"(<failure task="start"/><fence_event/>)");
+}
+
 /// The stopped resources that should run, if `off` is disabled.
 std::string missed_resources(std::string_view constraints, std::string_view tickets = "") {
   const auto stopped = [](std::string_view id) {
