@@ -78,6 +78,8 @@ struct TopicLog {
   bool deletes = true;  ///< retention deletes the oldest messages; false if only compaction removes messages
   /// Producers set the timestamps, so a message may arrive long after its timestamp. Unset if unknown.
   std::optional<bool> producers_stamp = std::nullopt;
+  /// Some offsets may be transaction markers or aborted messages. False if the cluster has never had any.
+  bool may_have_transactions = true;
   std::vector<PartitionLog> partitions;  ///< by partition, each once
 };
 

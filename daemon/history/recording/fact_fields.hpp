@@ -385,6 +385,7 @@ void fields(auto& io, Is<TopicLog> auto& x) {
   io("compacted", x.compacted);
   io("deletes", x.deletes, true);
   io("producers_stamp", x.producers_stamp);
+  io("may_have_transactions", x.may_have_transactions, true);
   io("partitions", x.partitions);
 }
 

@@ -97,7 +97,7 @@ void update_activity(const Group& group, Consumer& consumer, ConsumerWindow wind
 bool perhaps_no_message(const Group& group, const Consumer& consumer, const Place& place, std::uint64_t from,
                         std::uint64_t offsets) {
   const auto* log = consumer.log ? consumer.log->find(place.partition) : nullptr;
-  if (!log || offsets == 0 || offsets > kShortTail) return false;
+  if (!log || !consumer.log->may_have_transactions || offsets == 0 || offsets > kShortTail) return false;
   const bool at_rest = log->has_stable_end && log->stable_end == log->end && !log->end_moved && !place.fed;
   if (!at_rest || (log->unreadable && log->unreadable->is_message(from))) return false;
   // A single offset may be the marker of the last transaction. Several may be an aborted transaction, but

@@ -95,6 +95,7 @@ void PartitionLogs::observe(const TopicLog& log, std::uint32_t round) {
   topic.deletes = log.deletes;
   topic.limited_in_size = log.retention_bytes.has_value();
   topic.producers_stamp = log.producers_stamp.value_or(false);
+  topic.may_have_transactions = log.may_have_transactions || topic.transactional;
   topic.round = round;
   for (const auto& partition : log.partitions) {
     auto* state = topic.find(partition.partition);

@@ -52,8 +52,9 @@ struct TopicState {
   bool limited_in_size = false;
   bool producers_stamp = false;  ///< stamps may be older than the messages are here
   bool transactional = false;    ///< a transaction was seen in it
-  std::uint32_t round = 0;       ///< the last one that it was told in
-  SteadyTime seen;               ///< then
+  bool may_have_transactions = true;
+  std::uint32_t round = 0;  ///< the last one that it was told in
+  SteadyTime seen;          ///< then
   std::optional<SteadyTime> recreated;
   std::vector<PartitionState> partitions;  ///< sorted
 

@@ -249,6 +249,10 @@ void KafkaCluster::update(const kafka::ListPartitionReassignmentsReply& reply) {
 }
 
 void KafkaCluster::add_logs(Facts& into) const {
+  // The first transaction creates this topic. Redpanda keeps it out of the metadata, and an account that
+  // cannot see one internal topic probably cannot see the other.
+  const bool may_have_transactions = topics_.contains(std::string_view("__transaction_state")) ||
+                                     offsets_topic() == nullptr || id_.starts_with("redpanda.");
   into.topics.reserve(wanted_.size());
   for (const auto* topic : wanted_) {
     TopicLog log;
@@ -259,6 +263,7 @@ void KafkaCluster::add_logs(Facts& into) const {
     log.compacted = topic->compacted;
     log.deletes = topic->deletes;
     log.producers_stamp = topic->producers_stamp;
+    log.may_have_transactions = may_have_transactions;
     log.partitions.reserve(topic->partitions.size());
     for (std::size_t i = 0; i < topic->partitions.size(); ++i) {
       const auto& partition = topic->partitions[i];

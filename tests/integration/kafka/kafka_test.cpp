@@ -95,6 +95,7 @@ void reports_every_offset_as_a_consumer_sees_it(const lab::Lab& lab) {
     EXPECT_EQ(partition.stable_end, partition.end);
   }
   EXPECT_EQ(orders_in(round)->retention, Nanoseconds(168h));
+  EXPECT_FALSE(orders_in(round)->may_have_transactions);
   EXPECT_EQ(round.facts->groups.at(0).state, ConsumerState::unknown) << "nobody ever joined it";
   EXPECT_EQ(value(round, "quorumwatch_kafka_brokers"), 3);
   EXPECT_EQ(value(round, "quorumwatch_kafka_partitions_leaderless"), 0);
@@ -163,6 +164,11 @@ void skips_transaction_markers_and_aborted_transactions(const lab::Lab& lab) {
   }
   kafka_client(lab, "produce payments --rate 1000 --count 1");
   EXPECT_EQ(first(5).offset, 12U);
+
+  WatchedTarget watched(kKafka, kafka_options_of(lab), kPace);
+  const Round round = watched.until(is_whole);
+  ASSERT_NE(orders_in(round), nullptr);
+  EXPECT_TRUE(orders_in(round)->may_have_transactions);
 }
 
 void the_canary_survives_the_death_of_a_broker(lab::Lab& lab) {

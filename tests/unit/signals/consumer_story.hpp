@@ -71,6 +71,7 @@ struct StoryTopic {
   std::optional<std::uint64_t> retention_bytes;
   bool compacted = false, deletes = true;
   std::optional<bool> producers_stamp;
+  bool may_have_transactions = true;
 };
 
 struct StoryGroup {
@@ -293,6 +294,7 @@ class ConsumerStory {
                   .compacted = topic.compacted,
                   .deletes = topic.deletes,
                   .producers_stamp = topic.producers_stamp,
+                  .may_have_transactions = topic.may_have_transactions,
                   .partitions = {}};
     for (const auto& [partition, log] : topic.partitions) {
       PartitionLog of{.partition = partition,

@@ -46,6 +46,25 @@ TEST_F(AtRest, AMarkIsNothingToWaitFor) {
   expect_nothing_wrong("at the first look");
 }
 
+TEST(WithoutTransactions, AConsumerThatHangsOnAFewMessagesIsStalledWithoutReadPermission) {
+  for (const std::uint64_t messages : {1U, 40U}) {
+    ConsumerStory story;
+    story.may_read = false;
+    story.topics["t"].may_have_transactions = false;
+    story.group("g").assigned["t"] = {0};
+    story.write("t", 0, 5);
+    story.group("g").commit("t", 0, 5);
+    story.look();
+    story.write("t", 0, messages);
+    for (int round = 0; round < 300; ++round) {
+      story.pass(kInterval);
+      story.look();
+    }
+    EXPECT_EQ(story.status(), "stalled") << messages;
+    EXPECT_GT(story.of("lag_seconds"), 1400) << messages;
+  }
+}
+
 TEST_F(AtRest, AMarkerRaisesNoAlertWithoutReadPermission) {
   story.may_read = false;
   looks(300);

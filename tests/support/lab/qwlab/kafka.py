@@ -142,14 +142,13 @@ class _Cluster:
 
         def ready(letter):
             with kafka_wire.Broker(first, PEER_PORT) as broker:
-                broker.coordinator(letter, kafka_wire.TRANSACTION)
-                number = broker.coordinator(letter, kafka_wire.GROUP)
+                number = broker.coordinator(letter)
             with kafka_wire.Broker(addresses[number], PEER_PORT) as broker:
                 broker.coordinates(letter)
             return True
 
         for letter in "abcd":
-            self._keeper.wait(lambda letter=letter: ready(letter), "coordinators of groups and transactions")
+            self._keeper.wait(lambda letter=letter: ready(letter), "the coordinators of groups")
 
     def _write_properties(self, name):
         options, number = self._options, self._ids[name]

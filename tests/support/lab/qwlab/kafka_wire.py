@@ -5,7 +5,7 @@ import struct
 from .ask import NotReady
 
 _METADATA, _FIND_COORDINATOR, _DESCRIBE_GROUPS = 3, 10, 15
-GROUP, TRANSACTION = 0, 1
+_GROUP = 0
 
 
 class Broker:
@@ -36,9 +36,9 @@ class Broker:
             reply.text()  # rack
         return ids
 
-    def coordinator(self, key, kind):
-        """The id of the broker that coordinates this group or transaction. Asking makes the topic behind it."""
-        reply = self._ask(_FIND_COORDINATOR, 1, _text(key) + struct.pack(">b", kind))
+    def coordinator(self, key):
+        """The id of the broker that coordinates this group. Asking makes the topic behind it."""
+        reply = self._ask(_FIND_COORDINATOR, 1, _text(key) + struct.pack(">b", _GROUP))
         reply.number("i")  # throttling
         reply.refuse_error(f"the coordinator of {key}")
         reply.text()

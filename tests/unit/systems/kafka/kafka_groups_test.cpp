@@ -202,6 +202,19 @@ TEST_F(KafkaGroupsTest, AShareGroupMovesOnlyWithItsOwnOffsets) {
   EXPECT_TRUE(group_in(ask(), "queue")->topics.empty()) << "version 0 does not tell what waits";
 }
 
+TEST_F(KafkaGroupsTest, RulesOutTransactionsOnlyIfInternalTopicsAreVisible) {
+  topic("orders", {1});
+  group(broker(1), "shop", "orders", 40);
+  watch();
+  EXPECT_TRUE(ask().topics.at(0).may_have_transactions);
+  topic("__consumer_offsets", {1});
+  watch();
+  EXPECT_FALSE(ask().topics.at(0).may_have_transactions);
+  topic("__transaction_state", {1});
+  watch();
+  EXPECT_TRUE(ask().topics.at(0).may_have_transactions);
+}
+
 TEST_F(KafkaGroupsTest, ReportsRetentionAndTimestampType) {
   auto& orders = topic("orders", {1});
   group(broker(1), "shop", "orders", 40);
