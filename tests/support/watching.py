@@ -53,6 +53,11 @@ class Watching(Pasting):
             self.addCleanup(self.keep_recording, name, started["pid"], directory)
         return Daemon(started["address"])
 
+    def restart_daemon(self):
+        self.lab("kill", "--in-order", "daemon")
+        self.lab("start", "daemon")
+        return Daemon(self.lab("show")["nodes"]["daemon"]["address"])
+
     def keep_recording(self, name, pid, directory):
         """For tests/replay/every_alert_test.py --add. The daemon writes its last rounds when it stops."""
         with contextlib.suppress(ProcessLookupError):

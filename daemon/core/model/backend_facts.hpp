@@ -1,4 +1,5 @@
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -49,8 +50,17 @@ struct ProxyBackend {
   std::string name;
   BackendExpectation expect = BackendExpectation::automatic;
   Balancing balancing = Balancing::unknown;
-  bool used = false;  ///< it has had a session since the last reload
+  bool used = false;  ///< it has had a session
   std::vector<BackendServer> servers = {};
+  std::uint32_t most_up = 0;  ///< most_up_since() as the probe has stored it; 0 if it has not
+
+  /// The most servers that were up at once, given that number for the previous round. Servers that have been
+  /// disabled or removed no longer count.
+  std::uint32_t most_up_since(std::uint32_t before) const {
+    const auto up = std::ranges::count(servers, ServerHealth::up, &BackendServer::health);
+    const auto enabled = std::ranges::count_if(servers, &BackendServer::is_enabled);
+    return static_cast<std::uint32_t>(std::min(enabled, std::max<std::ptrdiff_t>({1, before, up})));
+  }
 };
 
 }  // namespace qw

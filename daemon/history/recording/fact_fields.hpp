@@ -667,6 +667,7 @@ void fields(auto& io, Is<ProxyBackend> auto& x) {
   io("balancing", x.balancing);
   io("used", x.used);
   io("servers", x.servers);
+  io("most_up", x.most_up);
 }
 
 void fields(auto& io, Is<ShardReplica> auto& x) {

@@ -87,8 +87,7 @@ void BackendHistory::count_servers(const ProxyBackend& backend, std::vector<Read
   const bool lost_addresses = usable_regular == 0 && regular(ServerHealth::unresolved) > 0 &&
                               regular(ServerHealth::disabled) <= disabled_while_serving_;
   used_ = used_ || backend.used;
-  const auto up = std::ranges::count(backend.servers, ServerHealth::up, &BackendServer::health);
-  most_up_ = std::min(enabled, std::max<std::ptrdiff_t>({1, most_up_, up}));
+  most_up_ = backend.most_up_since(std::max(most_up_, backend.most_up));
 
   std::ptrdiff_t expected = used_ ? std::max<std::ptrdiff_t>(most_up_, lost_addresses ? 1 : 0) : 0;
   if (backend.expect == BackendExpectation::all_up) expected = std::max<std::ptrdiff_t>(enabled, 1);

@@ -26,7 +26,7 @@ class BackendHistory {
   void weigh_failures(const Servers& servers, SteadyTime now);
   void weigh_outage(const Servers& servers, SteadyTime now);
 
-  std::ptrdiff_t most_up_ = 0;
+  std::uint32_t most_up_ = 0;
   std::ptrdiff_t disabled_while_serving_ = 0;
   bool used_ = false;
   Ratio load_, failures_, outage_;

@@ -6,6 +6,7 @@
 #include "daemon/core/base/typed_text.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "daemon/core/net/url.hpp"
+#include "probes/common/bookmarks.hpp"
 #include "probes/common/certificates/certificate_watch.hpp"
 #include "probes/common/connections/http_member.hpp"
 #include "probes/common/connections/local.hpp"
@@ -60,7 +61,10 @@ Result<net::Url> page_of(std::string_view member) {
 class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
  public:
   Haproxy(const ProbeContext& context, std::deque<HaproxyClient> members, HaproxyOptions options)
-      : MemberProbe(context.clock, std::move(members)), context_(context), options_(std::move(options)) {}
+      : MemberProbe(context.clock, std::move(members)),
+        context_(context),
+        options_(std::move(options)),
+        capacities_(context, "backends") {}
 
  private:
   using ProxyAnswer = Answer<wire::HaproxyStats>;
@@ -107,6 +111,14 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
         co_await read_reply<wire::HaproxyStats>(context_.pool, std::move(*csv), &wire::parse_haproxy_stats);
     if (!stats) co_return std::unexpected(stats.error());
     co_return ProxyAnswer{proxy.name(), {sent, clock().steady()}, std::move(*stats)};
+  }
+
+  /// Otherwise, a restart of the daemon would end the alerts about servers that are still down.
+  Task<void> add_history(Facts& facts) override {
+    co_await capacities_.load();
+    if (!capacities_.is_loaded()) co_return;
+    remember_capacities(facts, capacities_.values());
+    capacities_.save(facts);
   }
 
   void finish(Facts& facts, bool is_confirmation) override {
@@ -216,6 +228,7 @@ class Haproxy final : public MemberProbe<HaproxyClient, wire::HaproxyStats> {
   HaproxyOptions options_;
   std::map<std::string, SteadyTime> too_large_;  ///< by member: when to request its statistics again
   int fall_ = 1;                                 ///< the most checks that must fail before a server is down
+  Bookmarks capacities_;
 };
 
 Result<std::unique_ptr<Probe>> make_haproxy(const ProbeContext& context, const HaproxyOptions& options) {

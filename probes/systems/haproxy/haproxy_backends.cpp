@@ -1,5 +1,8 @@
 #include "probes/systems/haproxy/haproxy_backends.hpp"
 
+#include "daemon/core/base/percent.hpp"
+#include "daemon/core/base/text.hpp"
+
 namespace qw::probes {
 namespace {
 
@@ -55,6 +58,10 @@ void read_backend_entry(config::Fields& fields, BackendExpectations& into) {
   }
 }
 
+std::string key_of(std::string_view member, std::string_view backend) {
+  return percent_encode(member, ":") + '/' + percent_encode(backend);
+}
+
 }  // namespace
 
 BackendExpectation BackendExpectations::of(const std::string& backend) const {
@@ -95,6 +102,24 @@ std::vector<BackendServer> servers_of(const wire::HaproxyBackend& backend) {
                    .failures = server.failures,
                    .undecided = server.undecided});
   return out;
+}
+
+void remember_capacities(Facts& facts, std::map<std::string, std::string>& stored) {
+  auto before = std::exchange(stored, {});
+  for (const auto& failed : facts.unanswered) {
+    const auto prefix = key_of(failed.member, "");
+    for (auto at = before.lower_bound(prefix); at != before.end() && at->first.starts_with(prefix); ++at)
+      stored.insert(*at);
+  }
+  for (auto& backend : facts.backends) {
+    auto key = key_of(backend.member, backend.name);
+    const auto known = before.find(key);
+    backend.used |= known != before.end();
+    if (!backend.used || backend.expect != BackendExpectation::automatic) continue;
+    const auto most_up = known == before.end() ? 0 : parse_uint64(known->second).value_or(0);
+    backend.most_up = backend.most_up_since(static_cast<std::uint32_t>(most_up));
+    stored.emplace(std::move(key), std::to_string(backend.most_up));
+  }
 }
 
 }  // namespace qw::probes

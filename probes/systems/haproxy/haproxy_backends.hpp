@@ -6,7 +6,7 @@
 
 #include "config/fields.hpp"
 #include "daemon/core/base/pattern.hpp"
-#include "daemon/core/model/backend_facts.hpp"
+#include "daemon/core/model/facts.hpp"
 #include "probes/systems/haproxy/wire/haproxy_stats.hpp"
 
 /// The `backends` key, and the conversion of HAProxy's statistics into facts.
@@ -23,5 +23,8 @@ BackendExpectations read_backend_expectations(config::Fields& fields);
 
 Balancing balancing_of(const wire::HaproxyBackend& backend);
 std::vector<BackendServer> servers_of(const wire::HaproxyBackend& backend);
+
+/// Completes `used` and `most_up` of the backends from `stored`, and updates it for the next round.
+void remember_capacities(Facts& facts, std::map<std::string, std::string>& stored);
 
 }  // namespace qw::probes

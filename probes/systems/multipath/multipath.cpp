@@ -1,12 +1,14 @@
 // Measures the usable paths of each multipath device of this host, path flaps, and blocked I/O.
 // Queries multipathd's socket, which any user may do, and reads sysfs for devices without a path.
-// Cannot see paths that were missing before the first poll.
+// Cannot see paths that were missing before it first saw the device.
 #include <fmt/format.h>
 #include <filesystem>
 #include <fstream>
+#include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/warnings.hpp"
+#include "probes/common/bookmarks.hpp"
 #include "probes/common/connections/large_reply.hpp"
 #include "probes/common/connections/local.hpp"
 #include "probes/common/readings.hpp"
@@ -81,7 +83,7 @@ using IdleCounts = std::map<std::string, std::optional<std::string>>;
 class Multipath final : public Probe {
  public:
   Multipath(ProbeContext context, MultipathOptions options)
-      : context_(std::move(context)), options_(std::move(options)) {}
+      : context_(std::move(context)), options_(std::move(options)), most_paths_(context_, "paths") {}
 
   Task<Result<Facts>> ask(Question /*question*/, SteadyTime deadline) override {
     using Maps = std::vector<wire::MultipathMap>;
@@ -107,13 +109,19 @@ class Multipath final : public Probe {
       facts.warnings.push_back(
           hint("cannot read sysfs to check for leftover devices: " + idle.error().message()));
 
+    co_await most_paths_.load();
+    auto stored = std::exchange(most_paths_.values(), {});
     auto before = std::exchange(known_, {});
     for (const auto& map : *maps) {
       auto& known = known_[map.uuid] = before[map.uuid];
       // If sysfs cannot be read, a device without paths keeps its last state.
       if (idle || map.ready + map.standby > 0) known.observe(idle ? (*idle)[map.device] : std::nullopt);
+      const auto key = percent_encode(map.uuid);
+      known.most_paths = std::max({known.most_paths, map.paths, parse_uint64(stored[key]).value_or(0)});
+      most_paths_.values()[key] = std::to_string(known.most_paths);
       add_map(map, known, facts);
     }
+    most_paths_.save(facts);
     Readings(facts).add(kMultipathMaps, maps->size());
     co_return facts;
   }
@@ -145,10 +153,9 @@ class Multipath final : public Probe {
                       {.lane = options_.sysfs, .timeout = (deadline - context_.clock.steady()) / 2});
   }
 
-  static void add_map(const wire::MultipathMap& map, Known& known, Facts& facts) {
+  static void add_map(const wire::MultipathMap& map, const Known& known, Facts& facts) {
     const auto out = Readings(facts).of("map", map.name);
     const auto usable = map.ready + map.standby;
-    known.most_paths = std::max(known.most_paths, map.paths);
     out.add(kPathsLeftover, known.leftover);
     out.add(kPathsQueueing, usable == 0 && map.queues && !known.leftover);
     if (known.leftover) return;
@@ -161,6 +168,7 @@ class Multipath final : public Probe {
   ProbeContext context_;
   MultipathOptions options_;
   std::map<std::string, Known> known_;  ///< by WWID
+  Bookmarks most_paths_;  ///< by WWID, because a path that was removed must not be forgotten at a restart
 };
 
 ProbeMaker read_multipath(config::Fields& fields) {

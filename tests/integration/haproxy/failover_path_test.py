@@ -72,6 +72,16 @@ backend broken
 backend idle-blue
   server app 127.0.0.1:83 check
 """
+SHARED_BACKEND = """\
+listen web
+  bind :80
+  server local 127.0.0.1:81 check
+  server first {pool}:81 check
+  server second {pool}:82 check
+frontend local
+  bind :81
+  http-request return status 200
+"""
 NSD = """\
 server:
   username: ""
@@ -189,6 +199,24 @@ class FailoverPath(Watching):
             sorted(alert["labels"]["backend"] for alert in daemon.alerts() if "backend" in alert["labels"]),
             ["broken", "discovered", "sorry"],
         )
+
+    def test_a_restart_of_the_daemon_is_no_recovery(self):
+        defaults = BROKEN_BACKENDS.partition("resolvers")[0]
+        self.write("pool.cfg", defaults + "frontend pool\n  bind :81-82\n  http-request return status 200\n")
+        pool = self.lab("run", "pool", "--", "haproxy", "-db", "-f", self.path("pool.cfg"))["address"]
+        self.write("haproxy.cfg", defaults + SHARED_BACKEND.format(pool=pool) + BLOCKS["conf haproxy haproxy.cfg"])
+        proxy = self.lab("run", "proxy", "--", "haproxy", "-db", "-f", self.path("haproxy.cfg"))["address"]
+        daemon = self.watch(f"- {{system: haproxy, name: front, members: ['{proxy}:8404']}}\n")
+        daemon.expect_values("q_backend_usable_servers", 3)
+        self.shell(f"curl -s http://{proxy}/")
+        daemon.expect_values("q_backend_expected_servers", 3)
+        self.lab("kill", "pool")
+        daemon.expect_values("q_backend_usable_servers", 1)
+
+        daemon = self.restart_daemon()
+        daemon.expect_values("q_backend_usable_servers", 1)
+        daemon.rounds(2)
+        self.assertEqual(daemon.metric("quorumwatch_backend_expected_servers"), 3)
 
     def test_names_that_are_missing_stale_weighted_or_large(self):
         def zone(name, serial, record):

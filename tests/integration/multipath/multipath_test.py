@@ -57,15 +57,27 @@ class Multipath(Watching):
     def has(self, *paths):
         self.server.text = maps(*paths)
 
-    def test_situations(self):
+    def start(self, *paths):
         self.server = serve(self, "socket")
-        self.has(READY)
+        self.has(*paths)
         self.shell("mkdir -p sys/block/dm-0/holders sys/fs/xfs/dm-0; echo 0 0 | tee sys/block/dm-0/{inflight,stat}")
-        daemon = self.watch(
+        return self.watch(
             printed("multipath", []).replace("}", f", socket: {self.path('socket')}, sysfs: {self.path('sys')}}}"),
             interval="500ms",
         )
 
+    def test_a_restart_of_the_daemon_keeps_a_removed_path(self):
+        daemon = self.start(READY, READY)
+        daemon.expect_values("q_multipath_usable_paths", 2)
+        self.has(READY)
+        daemon.expect_values("q_multipath_usable_paths", 1)
+        daemon = self.restart_daemon()
+        daemon.expect_values("q_multipath_usable_paths", 1)
+        daemon.rounds(2)
+        self.assertEqual(daemon.metric("quorumwatch_multipath_expected_paths"), 2)
+
+    def test_situations(self):
+        daemon = self.start(READY)
         self.has(READY, PENDING, GHOST, GHOST)
         daemon.expect_values("q_multipath_usable_paths == q_multipath_expected_paths", 4)
         daemon.expect_quiet()
