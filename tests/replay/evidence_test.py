@@ -37,6 +37,8 @@ EXPECTED = {
     "opensearch-indexing-pressure": [("WritesFailing", "critical", "indexing pressure")],
     "opensearch-routine": [],
     "postgres-rollbacks": [],
+    # The first two minutes of campaign seed 8001, whose disk freezes for 10 to 14 s at a time.
+    "postgres-short-freezes": [("WritesFailing", "critical", "wait for a WAL write")],
     "rabbitmq-frozen-disk": [("WritesFailing", "critical", "publishers wait for confirmations")],
     "rabbitmq-frozen-logs": [("WritesFailing", "critical", "entries of quorum queues wait")],
     "rabbitmq-full-queue": [

@@ -169,6 +169,9 @@ void note_failure(Episode& episode, const Problem& found, const Step& step) {
                                      .age = found.since == WallTime() ? 0 : seconds(step.now - found.since),
                                      .counts = down && found.impact == found.code->impact});
   }
+  // A stall or a timeout shows only in hindsight, so the clock has taken its beginning for healthy time.
+  if (found.code->id == ProblemCode::writes_failing && found.impact == Impact::outage)
+    episode.failing += std::min({found.lasted, gap, step.elapsed}) * (1 + kRecoveryRate);
   // A job that empties its queue on each run does no more harm by running often.
   if (found.built_up_in && *found.built_up_in <= gap + kInterruptedMargin) {
     episode.failing = 0;

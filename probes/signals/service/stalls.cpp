@@ -7,8 +7,10 @@
 namespace qw::signals {
 namespace {
 
-/// A busy disk delays single writes by seconds.
-constexpr Nanoseconds kShortestStall = std::chrono::seconds(10);
+/// Just under the default interval. The verdict adds up short stalls, so it must see each of them.
+constexpr Nanoseconds kShortestStall = std::chrono::seconds(4);
+/// Some servers refresh the counters of their clients only every 5 s.
+constexpr Nanoseconds kShortestStallOfClients = std::chrono::seconds(10);
 /// Clients that time out and try again are not waiting in every round.
 constexpr Nanoseconds kLongestRetry = std::chrono::seconds(10);
 
@@ -31,7 +33,7 @@ std::vector<ServiceResult> Stalls::observe(const Facts& facts) {
     const auto since = stands_still ? known->second.since : work.asked.received;
     waits_[key] = {.progress = work.progress, .since = since, .kept_until = {}};
     if (work.may_be_routine) waits_[key].kept_until = work.asked.received + kLongestRetry;
-    if (work.asked.sent - since < kShortestStall) continue;
+    if (work.asked.sent - since < (work.may_be_routine ? kShortestStallOfClients : kShortestStall)) continue;
     stalled.push_back({.member = work.member,
                        .asked = {.sent = since, .received = work.asked.sent},
                        .operation = work.operation,

@@ -139,7 +139,7 @@ void MysqlService::add_evidence(const MysqlAnswer& answer, bool is_primary, Fact
   const bool mariadb = answer.state.is_mariadb();
   const std::string_view flushed = mariadb ? "innodb_lsn_flushed" : "innodb_redo_log_flushed_to_disk_lsn";
   const auto written = number(mariadb ? "innodb_lsn_current" : "innodb_redo_log_current_lsn");
-  const bool flushes_often = parse_uint64(values["innodb_flush_log_at_timeout"]).value_or(1) <= 5;
+  const bool flushes_often = parse_uint64(values["innodb_flush_log_at_timeout"]).value_or(1) <= 3;
   if (flushes_often && number(flushed) && written > number(flushed))
     add_waiting(is_primary, "changes wait for a redo log write", 1, values[flushed], /*on_disk=*/true);
 

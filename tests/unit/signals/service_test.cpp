@@ -276,6 +276,22 @@ TEST_F(ServiceSignal, WaitingWorkPagesOnlyIfNoneCompletes) {
   EXPECT_EQ(value(kServiceFailure, "reason", "commits wait, and none completes"), 1);
 }
 
+TEST_F(ServiceSignal, AStallOfTwoRoundsIsAFailureThatTheVerdictCanAddUp) {
+  failover_.reset();
+  for (int freeze = 0; freeze < 3; ++freeze) {
+    for (const bool is_known_to_stand_still : {false, true}) {
+      next_round();
+      add_waiting(1, std::to_string(freeze));
+      evaluate();
+      EXPECT_EQ(value(kServiceOutage).has_value(), is_known_to_stand_still);
+      EXPECT_FALSE(pages());
+    }
+    next_round();
+    evaluate();
+    EXPECT_FALSE(value(kServiceOutage));
+  }
+}
+
 TEST_F(ServiceSignal, AClusterThatIsDownPagesOnlyWithTheWriteCheckAndAWorkingNetwork) {
   const auto all_fail = [this](ErrorKind kind, ErrorStep step) {
     return rounds_until_page([&](int) {
