@@ -125,11 +125,13 @@ groups:
           and min_over_time(quorumwatch_member_rtt_seconds[1m]) > 2 * quorumwatch_member_rtt_baseline_seconds + 0.01
           unless (quorumwatch_member_rtt_seconds{source="mesh"} and ignoring (source) quorumwatch_member_rtt_seconds{source!~"mesh|coordinates"})
         labels: {part: members}
+      # The causes of one member can differ only in their own `peer`, and label_replace() fails on duplicates.
       - record: quorumwatch:folded:member_rtt
         expr: >-
           quorumwatch:member_rtt:risen and on (instance, system, target, member) quorumwatch:folded:warning{kind="latency"}
           or quorumwatch:member_rtt:risen
-          and on (instance, system, target, peer) label_replace(quorumwatch:folded:warning{kind="latency"}, "peer", "$1", "member", "(.*)")
+          and on (instance, system, target, peer)
+          label_replace(max without (peer) (quorumwatch:folded:warning{kind="latency"}), "peer", "$1", "member", "(.*)")
       # Any busy host replies a millisecond later than an idle one. 10 ms are a tenth of etcd's heartbeat interval.
       # All pairs of a cluster share one alert, with part="members". A cause at either end folds a pair.
       # Consul's coordinates raise no alert, because one slow server distorts the estimates between the healthy ones.

@@ -124,6 +124,8 @@ tests:
       - {series: 'quorumwatch_member_rtt_seconds{system="etcd",target="explained",member="n1",peer="n2",source="peer_probe"}', values: "0.15x10"}
       - {series: 'quorumwatch_member_rtt_baseline_seconds{system="etcd",target="explained",member="n1",peer="n2",source="peer_probe"}', values: "0.002x10"}
       - {series: 'quorumwatch:folded:warning{system="etcd",target="explained",member="n2",kind="latency",cause="bad_path",host="h",peer="g"}', values: "10x10"}
+      # The diagnosis has moved from one path of the host to its whole link.
+      - {series: 'quorumwatch:folded:warning{system="etcd",target="explained",member="n2",kind="latency",cause="bad_path",host="h"}', values: "10x10"}
       - {series: 'quorumwatch_rtt_slow{system="redis",target="busy",member="n2",method="redis",part="wire"}', values: "1x10"}
     alert_rule_test:
       - alertname: QuorumwatchRoundTripSlow
