@@ -5,6 +5,7 @@ The recordings in evidence/ are from tests/integration/*/evidence_test.py and te
 
 import json
 import subprocess
+import tempfile
 import unittest
 from pathlib import Path
 
@@ -70,6 +71,16 @@ class Evidence(unittest.TestCase):
                 )
                 for alert, (_, _, text) in zip(alerts, expected, strict=True):
                     self.assertIn(text, alert["description"])
+
+    def test_a_rule_that_fails_is_not_taken_for_a_quiet_one(self):
+        rule = {"alert": "Ambiguous", "expr": "quorumwatch_member_up + on () quorumwatch_member_up"}
+        with tempfile.NamedTemporaryFile("w", suffix=".yml") as rules:
+            json.dump({"groups": [{"name": "team", "rules": [rule]}]}, rules)
+            rules.flush()
+            command = [DAEMON, "replay", RECORDINGS / "postgres-short-freezes.rec.gz", f"--rules={rules.name}"]
+            done = subprocess.run(command, capture_output=True, text=True, check=False)
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("the rule Ambiguous failed: found duplicate series", done.stderr)
 
 
 if __name__ == "__main__":

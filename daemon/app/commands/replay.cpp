@@ -250,7 +250,7 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     err << fmt::format("quorumwatch: {}\n", played.error().message());
     return 1;
   }
-  const auto& [span, fired, unrecorded, outcome, cause_events, events] = *played;
+  const auto& [span, fired, unrecorded, outcome, cause_events, events, failed_rules] = *played;
   if (outcome.skipped > 0) {
     err << fmt::format("quorumwatch: {} line{} of the recording cannot be read: {}\n", outcome.skipped,
                        outcome.skipped == 1 ? "" : "s", outcome.problem);
@@ -265,9 +265,13 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
     err << "quorumwatch: the recording has no data for that time range\n";
     return 1;
   }
+  for (const auto& [rule, error] : failed_rules) {
+    err << fmt::format("quorumwatch: the result is incomplete, because the rule {} failed: {}\n",
+                       sanitize(rule), sanitize(error, 500));
+  }
   if (flags.json) {
     replayed.print(out);
-    return out.flush() ? 0 : 1;
+    return out.flush() && failed_rules.empty() ? 0 : 1;
   }
   out << fmt::format("{} probe round{} of {} target{}, {} to {}\n\n", span.rounds,
                      span.rounds == 1 ? "" : "s", span.targets.size(), span.targets.size() == 1 ? "" : "s",
@@ -295,8 +299,7 @@ int replay_command(const Flags& flags, std::ostream& out, std::ostream& err) {
   }
   print_unrecorded(unrecorded, out);
   if (!shortfall.empty()) out << '\n' << shortfall;
-  out.flush();
-  return out ? 0 : 1;
+  return out.flush() && failed_rules.empty() ? 0 : 1;
 }
 
 }  // namespace qw

@@ -94,7 +94,10 @@ Result<Outcome> play_within(const Focus* focus, Budget budget, const Read& read,
     return std::unexpected(stopped.why);
   }
 
-  for (auto& set : tried) out.fired.push_back(set.finish());
+  for (auto& set : tried) {
+    out.fired.push_back(set.finish());
+    out.failed_rules.merge(set.take_failed_rules());
+  }
   if (!tried.empty()) {
     out.changes = tried.front().take_changes();
     out.causes = tried.front().take_causes();

@@ -30,6 +30,7 @@ struct Outcome {
   recording::Reader::Outcome read;
   std::vector<journal::Event> causes = {};   ///< their beginnings and ends, in order of time
   std::vector<journal::Event> changes = {};  ///< of the targets, with the first set of rules
+  FailedRules failed_rules = {};             ///< of all sets
 };
 
 /// Reads a recording (recording/files.hpp). Blocks.

@@ -156,8 +156,10 @@ void RulePlayer::evaluate(std::size_t number) {
   store_.mark();
   group.begin(at);
   for (std::size_t rule = 0; rule < group.size(); ++rule) {
-    if (!group.pass_over(rule, source))
-      group.apply(rule, group.prepare(rule, *group.view(source), *pipeline_->data_health()));
+    if (group.pass_over(rule, source)) continue;
+    group.apply(rule, group.prepare(rule, *group.view(source), *pipeline_->data_health()));
+    if (const auto& error = group.health(rule).error; !error.empty())
+      failed_rules_.try_emplace(group.group().rules[rule]->name, error);
   }
   pipeline_->schedule().plan_next(number, group, at);
   write_series(group, group.finish());

@@ -14,6 +14,7 @@
 #include "daemon/history/replay/fired.hpp"
 #include "daemon/history/replay/focus.hpp"
 #include "daemon/history/replay/round_counters.hpp"
+#include "daemon/history/replay/unrecorded.hpp"
 
 namespace qw::replay {
 
@@ -47,6 +48,7 @@ class RulePlayer {
   std::vector<journal::Event> take_changes() { return std::exchange(journaled_, {}); }
   /// The alert events since the last call.
   std::vector<journal::Event> take_events() { return std::exchange(events_, {}); }
+  FailedRules take_failed_rules() { return std::exchange(failed_rules_, {}); }
   /// The next round is the first of a new process, which has the alerts of the last one but not its history.
   void observe_restart() { restarts_ = true; }
   /// An estimate of the memory that its series and alerts take. Walks over all series.
@@ -95,6 +97,7 @@ class RulePlayer {
   journal::AlertWatch watch_;
   std::uint64_t transitions_ = 0;
   std::vector<journal::Event> events_;
+  FailedRules failed_rules_;
 };
 
 }  // namespace qw::replay

@@ -28,6 +28,7 @@ class RuleThread {
   /// Call these after finish().
   std::vector<journal::Event> take_changes() { return player_.take_changes(); }
   std::vector<journal::Event> take_causes() { return player_.take_causes(); }
+  FailedRules take_failed_rules() { return player_.take_failed_rules(); }
   /// An estimate of the memory that the rules have needed so far.
   std::size_t bytes() const { return bytes_; }
 

@@ -11,4 +11,7 @@ namespace qw::replay {
 using Unrecorded = std::map<std::string, std::string, std::less<>>;
 Unrecorded find_unrecorded(std::span<const rules::RuleGroup> groups);
 
+/// The first error of each rule whose evaluation failed, by the rule's name.
+using FailedRules = std::map<std::string, std::string, std::less<>>;
+
 }  // namespace qw::replay

@@ -136,6 +136,8 @@ std::string replay_page(std::string_view alert, std::string_view path, const Rep
         html.text(then.empty() ? "The alert did not actually fire in that period."
                                : "The alert actually fired " + sum_of(then, week) + ".");
       }
+      for (const auto& [rule, error] : week.outcome.failed_rules)
+        html.leaf("p", fmt::format("This result is incomplete, because the rule {} failed: {}", rule, error));
       if (!now.empty()) write_rows(now, then, "actually fired", week, html);
       std::vector<Fired> gone;
       std::ranges::copy_if(then, std::back_inserter(gone),
