@@ -262,10 +262,10 @@ class ManyGroups(DrawingCase):
     def test_a_refresh_is_small(self):
         server = start_prometheus(self, recording.many_groups(3000))
         drawing = draw(server, url_of("consumer-lag", "fault", 60), "consumer-lag-3000-groups", all_rows=True)
+        self.assert_readable(drawing)
         print(
             f"3,000 groups: {drawing.bytes} bytes, at most {max(one['series'] for one in drawing.panels)} series in a panel"
         )
-        self.assert_readable(drawing)
         self.assertLess(drawing.bytes, 1_000_000)
         self.assertEqual([one["title"] for one in drawing.panels if one["series"] > 100], [])
         self.assertEqual([one["text"] for one in drawing.items("Status")], ["stalled"] * 10)
