@@ -6,6 +6,7 @@
 
 #include "config/config.hpp"
 #include "daemon/core/model/round.hpp"
+#include "daemon/core/model/tuning.hpp"
 
 namespace qw::replay {
 
