@@ -283,7 +283,7 @@ groups:
         annotations:
           summary: The quorumwatch event loop lagged in the last 5 minutes (CPU starvation).
           description: >-
-            The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} is short of CPU time, so
+            The daemon{{ with or $labels.node $labels.daemon $externalLabels.daemon $labels.instance }} on {{ . }}{{ end }} is starved of CPU time, so
             its round-trip times and timeouts are inaccurate. In the last 5 minutes, 1% of its work was delayed by
             {{ $value | printf "%.2g" | humanizeDuration }} or more.
           first_step: >-
@@ -305,7 +305,7 @@ groups:
           description: >-
             {{ $labels.system }} {{ $labels.target }}: quorumwatch skipped about
             {{ printf (or (and (lt $value 100.0) "%.0f") "%.2g") $value | humanize }} probe rounds in the last 15 minutes, so it may detect a fault
-            late. The previous round was still running, or the daemon was delayed.
+            late. The previous probe round was still running, or the daemon was delayed.
             {{- range printf "topk(1, increase(quorumwatch_probe_rounds_missed_total{system=%q,target=%q,instance!=''}[15m]))"
             $labels.system $labels.target | query }} The daemon on {{ or .Labels.node .Labels.instance }} skipped the most.{{ end }}
           first_step: >-

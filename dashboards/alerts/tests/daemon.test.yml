@@ -16,7 +16,7 @@ tests:
         exp_alerts:
           - exp_labels: {instance: "broken", severity: "warning", fault: "quorumwatch: loop lag (warning)"}
             exp_annotations:
-              description: "The daemon on broken is short of CPU time, so its round-trip times and timeouts are inaccurate. In the last 5 minutes, 1% of its work was delayed by 990ms or more."
+              description: "The daemon on broken is starved of CPU time, so its round-trip times and timeouts are inaccurate. In the last 5 minutes, 1% of its work was delayed by 990ms or more."
               first_step: "Check the CPU limit of the daemon and the load of its host. Give the daemon one core, or probe less often."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchLoopLag"
               summary: "The quorumwatch event loop lagged in the last 5 minutes (CPU starvation)."
@@ -57,13 +57,13 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warning", system: "etcd", target: "broken", fault: "quorumwatch: rounds missed (warning)"}
             exp_annotations:
-              description: "etcd broken: quorumwatch skipped about 15 probe rounds in the last 15 minutes, so it may detect a fault late. The previous round was still running, or the daemon was delayed."
+              description: "etcd broken: quorumwatch skipped about 15 probe rounds in the last 15 minutes, so it may detect a fault late. The previous probe round was still running, or the daemon was delayed."
               first_step: "If many targets are affected, check the daemon's CPU limit. Otherwise increase this target's `interval`, or lower its `timeout`."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed"
               summary: "quorumwatch skipped probe rounds of a target."
           - exp_labels: {severity: "warning", system: "etcd", target: "owned", team: "a", fault: "quorumwatch: rounds missed (warning)"}
             exp_annotations:
-              description: "etcd owned: quorumwatch skipped about 15 probe rounds in the last 15 minutes, so it may detect a fault late. The previous round was still running, or the daemon was delayed. The daemon on n1 skipped the most."
+              description: "etcd owned: quorumwatch skipped about 15 probe rounds in the last 15 minutes, so it may detect a fault late. The previous probe round was still running, or the daemon was delayed. The daemon on n1 skipped the most."
               first_step: "If many targets are affected, check the daemon's CPU limit. Otherwise increase this target's `interval`, or lower its `timeout`."
               runbook_url: "http://quorumwatch:10979/runbooks/QuorumwatchRoundsMissed"
               summary: "quorumwatch skipped probe rounds of a target."
