@@ -17,6 +17,7 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);
   static_cast<void>(qw::wire::parse_pacemaker_status(text));
+  static_cast<void>(qw::wire::without_exit_reasons(text));
   static_cast<void>(qw::wire::parse_haproxy_stats(text));
   static_cast<void>(qw::wire::parse_multipath_maps(text));
   static_cast<void>(qw::net::read_address_reply(text, {.name = "x"}));
