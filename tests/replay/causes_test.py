@@ -175,6 +175,10 @@ class CampaignRuns(unittest.TestCase):
         self.assertNotIn("HostUnreachable node-3", names)
         self.assertFalse({"QuorumLost catalog", "TargetDown mesh"} & set(names))
 
+    def test_a_leader_that_other_daemons_reach_does_not_page_before_its_path_is_diagnosed(self):
+        # The path drops large packets. A page would be due before any peer has fetched the failure.
+        self.assertEqual(names_in(self.replay(8118, "node-3")), ["LinkFault node-1/node-3"])
+
     def test_a_slow_path_that_a_single_daemon_cannot_measure_is_reported_as_slow_service(self):
         self.assertEqual(names_in(self.replay(212, "monitor")), ["ServiceSlow control"])
 

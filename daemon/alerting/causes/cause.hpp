@@ -43,8 +43,6 @@ struct Affected {
   bool can_damage = false;
   /// Other members that the daemon probes across a lossy or slow path.
   std::vector<std::string> delayed = {};
-  /// The obstructed members that another daemon still probes successfully for the same target.
-  std::vector<std::string> reached_by_peers = {};
   /// The cause began after the split brain of the target, as when a side is stopped for the repair.
   bool follows_split = false;
   bool operator==(const Affected&) const = default;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <map>
 #include <set>
 #include <utility>
 
@@ -19,10 +18,6 @@ constexpr Nanoseconds kFoundWithSplit = std::chrono::seconds(15);
 constexpr double kSameOffset = 0.25;
 /// A leader may be replaced this long before the evidence of its fault is complete.
 constexpr Nanoseconds kLedBeforeFault = std::chrono::seconds(45);
-/// Several polls of another daemon's observations.
-constexpr Nanoseconds kPeerProbeValid = std::chrono::seconds(20);
-/// Daemons share ages, which the transfer makes too young.
-constexpr Nanoseconds kSharedTimeError = std::chrono::seconds(2);
 
 /// Finds the members that one cause hits.
 class Reach {
@@ -216,39 +211,10 @@ bool explain_lost_quorum(const TargetState& target, std::span<Affected* const> h
   return target.is_split || lost.size() >= target.fatal_losses;
 }
 
-/// By system, target and member.
-using ProbeTimes = std::map<std::tuple<std::string_view, std::string_view, std::string_view>, SteadyTime>;
-
-ProbeTimes recent_probe_successes(const Observations& shared, SteadyTime now) {
-  ProbeTimes out;
-  for (const auto& seen : shared) {
-    if (seen.step != Step::request || seen.failed() || !seen.reporter.empty() ||
-        now - seen.at > kPeerProbeValid)
-      continue;
-    auto& latest = out.try_emplace({seen.system, seen.target, seen.member}, seen.at).first->second;
-    latest = std::max(latest, seen.at);
-  }
-  return out;
-}
-
-std::vector<std::string> reached_by_peers(const TargetState& target, const Affected& affected,
-                                          const ProbeTimes& successes) {
-  std::vector<std::string> out;
-  for (const auto& member : affected.obstructed) {
-    const auto success = successes.find({target.id.system, target.id.name, member});
-    const auto& unreachable = target.find(member)->unreachable;
-    // A probe from before the failure says nothing about a member that has just died.
-    if (unreachable && success != successes.end() && success->second > unreachable.since + kSharedTimeError)
-      out.push_back(member);
-  }
-  return out;
-}
-
 }  // namespace
 
 void add_effects(std::span<Finding> findings, std::span<const TargetState* const> targets,
-                 const Observations& shared, const Viewpoint& from) {
-  const auto successes = recent_probe_successes(shared, from.now);
+                 const Viewpoint& from) {
   std::vector<Reach> reaches;
   reaches.reserve(findings.size());
   for (const auto& finding : findings) reaches.emplace_back(finding, from);
@@ -265,7 +231,6 @@ void add_effects(std::span<Finding> findings, std::span<const TargetState* const
         affected.whole = explains_skew(*target, affected);
         continue;
       }
-      affected.reached_by_peers = reached_by_peers(*target, affected, successes);
       affected.blind =
           (reaches[i].blinds() || reaches[i].hides(*target)) && is_blind(cause, *target, affected);
       cause.critical = cause.critical || affected.blind ||

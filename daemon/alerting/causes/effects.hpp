@@ -8,6 +8,6 @@ namespace qw::causes {
 
 /// Fills in what each cause does to the targets, and whether it pages because of that.
 void add_effects(std::span<Finding> findings, std::span<const TargetState* const> targets,
-                 const Observations& shared, const Viewpoint& from);
+                 const Viewpoint& from);
 
 }  // namespace qw::causes

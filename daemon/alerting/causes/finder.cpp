@@ -100,7 +100,7 @@ struct Survey {
   }
 
   Causes with_effects(std::vector<Finding> findings, WallTime wall) const {
-    add_effects(findings, targets, shared, from);
+    add_effects(findings, targets, from);
     Causes found;
     for (auto& [cause, failures, suspects] : findings) {
       const auto is_forwarded = [&](const TargetState* target) {
@@ -183,6 +183,7 @@ Finder::Update Finder::take_result() {
   members_ += search_.shared_observations_;
   has_problem_ = search_.has_problem_ || search_.series_.lingers();
   if (search_.changed_) causes_ = search_.causes_;
+  reached_by_peers_ = std::exchange(search_.reached_by_peers_, {});
   episodes_ = search_.incidents_.save(search_.now_, search_.wall_);
   return {.changed = search_.changed_, .series = std::exchange(search_.round_, nullptr)};
 }
@@ -215,6 +216,7 @@ void Search::run_on(const TargetStates& targets, const PeerObservations& peers) 
     settling_.withhold_unsettled(findings, now_);
     found = survey.with_effects(std::move(findings), wall_);
     rivals = find_rival_leaders(survey.all, targets);
+    reached_by_peers_ = find_reached_by_peers(survey.targets, survey.shared, now_);
   } else {
     settling_.withhold_unsettled(findings, now_);
   }

@@ -5,6 +5,7 @@
 #include "daemon/alerting/causes/cause.hpp"
 #include "daemon/alerting/causes/cause_series.hpp"
 #include "daemon/alerting/causes/incidents.hpp"
+#include "daemon/alerting/causes/peer_reach.hpp"
 #include "daemon/alerting/causes/settling.hpp"
 #include "daemon/alerting/causes/sharing.hpp"
 #include "daemon/alerting/causes/target_state.hpp"
@@ -33,6 +34,7 @@ class Search {
   Incidents incidents_;
   CauseSeries series_;
   Causes causes_;
+  ReachedMembers reached_by_peers_;
   bool changed_ = false;
   std::size_t shared_observations_ = 0;
   RoundPtr round_;
@@ -63,6 +65,7 @@ class Finder {
   Update finish_search();
 
   const Causes& causes() const { return causes_; }
+  const ReachedMembers& reached_by_peers() const { return reached_by_peers_; }
   /// The observations for other daemons.
   const Observations& shared();
 
@@ -79,6 +82,7 @@ class Finder {
   std::vector<PastEpisode> restored_;  ///< for the next search
   PastEpisodesPtr episodes_;
   Causes causes_;
+  ReachedMembers reached_by_peers_;
   Observations shared_;
   SteadyTime now_, searched_, selected_;
   WallTime wall_;               ///< at `now_`

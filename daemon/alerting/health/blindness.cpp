@@ -175,14 +175,10 @@ bool is_in_doubt(const Subject& target) {
   return find_problem(*target.episodes, is_doubted) != nullptr;
 }
 
-bool is_left_to_peers(const Problem& problem, const Memory& memory, const causes::Causes& causes) {
+bool is_left_to_peers(const Problem& problem, const Memory& memory, const causes::ReachedMembers& reached) {
   if (problem.code->id != ProblemCode::no_leader) return false;
   const auto leader = memory.last_leaders.find(problem.labels.get("scope"));
-  return leader != memory.last_leaders.end() && std::ranges::any_of(causes, [&](const causes::Cause& cause) {
-           const auto* const affected = cause.find(problem.target);
-           return affected != nullptr &&
-                  std::ranges::binary_search(affected->reached_by_peers, leader->second);
-         });
+  return leader != memory.last_leaders.end() && reached.contains({problem.target, leader->second});
 }
 
 }  // namespace qw::health

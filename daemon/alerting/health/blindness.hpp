@@ -1,4 +1,5 @@
 #pragma once
+#include "daemon/alerting/causes/peer_reach.hpp"
 #include "daemon/alerting/health/subject.hpp"
 
 namespace qw::health {
@@ -49,6 +50,6 @@ class Blindness {
 /// Whether the target has a problem that is attributed to the daemon's view.
 bool is_in_doubt(const Subject& target);
 /// A daemon that still reaches the last leader can tell whether it leads, and pages if it does not.
-bool is_left_to_peers(const Problem& problem, const Memory& memory, const causes::Causes& causes);
+bool is_left_to_peers(const Problem& problem, const Memory& memory, const causes::ReachedMembers& reached);
 
 }  // namespace qw::health

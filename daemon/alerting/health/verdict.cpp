@@ -278,7 +278,7 @@ RoundPtr Verdict::continue_lag(const RoundPtr& round) {
   return out;
 }
 
-bool Verdict::on_round(const Round& round) {
+bool Verdict::on_round(const Round& round, const causes::ReachedMembers& reached_by_peers) {
   auto& self = *impl_;
   self.now = std::max(self.now, round.finished);
   self.wall = round.at + (round.finished - round.started);
@@ -314,7 +314,8 @@ bool Verdict::on_round(const Round& round) {
   step.blinding = self.blindness.judge(survey, target, self.causes, self.of_causes().episodes);
   set_waits(survey.found(), {.survey = &survey, .interval = step.elapsed}, self.policy);
   std::erase_if(survey.found(), [&](const Problem& problem) {
-    return (is_relieved && problem.code->inferred) || is_left_to_peers(problem, target.memory, self.causes);
+    return (is_relieved && problem.code->inferred) ||
+           is_left_to_peers(problem, target.memory, reached_by_peers);
   });
   step.observed = std::move(survey.found());
   step.judge = [&](const Problem& problem) -> Judgement {

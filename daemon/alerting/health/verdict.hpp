@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "daemon/alerting/causes/cause.hpp"
+#include "daemon/alerting/causes/peer_reach.hpp"
 #include "daemon/alerting/health/gauges.hpp"
 #include "daemon/alerting/health/lag_bounds.hpp"
 #include "daemon/alerting/health/problem_alerts.hpp"
@@ -29,7 +30,7 @@ class Verdict {
   /// The round with the lag that was known before its probe was created. Call it before on_round().
   RoundPtr continue_lag(const RoundPtr& round);
   /// In order of time. Returns whether an alert has advanced or ended, or a deferral has changed.
-  bool on_round(const Round& round);
+  bool on_round(const Round& round, const causes::ReachedMembers& reached_by_peers = {});
   /// The daemon was suspended. That time is neither failing nor healthy, and a long pause expires the
   /// problems.
   void on_pause(Nanoseconds pause);

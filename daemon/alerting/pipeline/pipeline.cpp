@@ -35,7 +35,7 @@ void Pipeline::on_round(const RoundPtr& measured, SteadyTime now) {
   auto& verdict = engine_.verdict();
   if (update.changed) verdict.on_causes(finder_.causes());
   if (update.series) verdict.on_symptoms(update.series);
-  const bool verdict_changed = verdict.on_round(*round);
+  const bool verdict_changed = verdict.on_round(*round, finder_.reached_by_peers());
   if (verdict_changed) health_ = nullptr;
   publish_verdict(round->finished);
   if (verdict_changed) hurry(engine_.groups_of({}, {std::string(metric::kProblem)}), now);

@@ -79,6 +79,7 @@ class Pipeline {
   GroupSchedule& schedule() { return schedule_; }
   causes::Finder& finder() { return finder_; }
   const causes::Causes& causes() const { return finder_.causes(); }
+  const causes::ReachedMembers& reached_by_peers() const { return finder_.reached_by_peers(); }
   rules::RuleEngine& engine() { return engine_; }
   const rules::RuleEngine& engine() const { return engine_; }
   const store::Store& series() const { return *store_; }

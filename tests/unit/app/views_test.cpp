@@ -248,14 +248,13 @@ class ViewsOfRecording {
   }
 
   /// `once` gets the same round, but has none of the verdict's history.
-  void compare_once(const Round& round) const {
+  void compare_once(const Round& round) {
     const auto once = problems_in({round}, player_.causes()).front();
     auto shown = player_.watch().problems();
     std::erase_if(shown, [&round](const auto& problem) { return problem->target != round.target; });
-    const bool do_peers_reach_more = std::ranges::any_of(player_.causes(), [&round](const auto& cause) {
-      const auto* const affected = cause.find(round.target);
-      return affected != nullptr && !affected->reached_by_peers.empty();
-    });
+    const bool do_peers_reach_more =
+        std::ranges::any_of(player_.pipeline().reached_by_peers(),
+                            [&round](const auto& member) { return member.first == round.target; });
     for (const auto& listed : once) {
       const auto& condition = *listed;
       SCOPED_TRACE(condition.text);

@@ -23,7 +23,7 @@ using causes::TargetState;
 
 causes::Causes causes_with_effects(SimulatedDaemon& daemon) {
   auto findings = causes::diagnose(daemon.observations(), daemon.site(), {});
-  causes::add_effects(findings, daemon.targets(), {}, daemon.viewpoint());
+  causes::add_effects(findings, daemon.targets(), daemon.viewpoint());
   causes::Causes found;
   for (auto& finding : findings) found.push_back(std::move(finding.cause));
   return found;

@@ -241,6 +241,35 @@ TEST_F(Estate, TheReplicasOfAnUnreachableLeaderAreExplained) {
   EXPECT_THAT(finder_.causes()[0].affected[0].dependents, ElementsAre("b:1", "c:1"));
 }
 
+TEST_F(Estate, AMemberIsReachedByPeersOnlyIfOneProbedItAfterItFailedHere) {
+  std::optional<SteadyTime> peer_probed;
+  more_ = [&](const std::string& member, Round& round, Samples&) {
+    if (member != "b:2" || !peer_probed) return;
+    round.facts->observations.push_back({.origin = "b",
+                                         .observer = "b",
+                                         .system = "toy",
+                                         .target = "one",
+                                         .member = "a:1",
+                                         .host = "a",
+                                         .step = Step::request,
+                                         .since = *peer_probed - seconds(30),
+                                         .at = *peer_probed});
+  };
+  run(5);
+  peer_probed = now_;
+  failures_["a:1"] = ErrorKind::timeout;
+  run(1);
+  EXPECT_THAT(finder_.reached_by_peers(), IsEmpty());
+
+  peer_probed = now_;
+  run(1);
+  EXPECT_THAT(found(), IsEmpty());
+  EXPECT_EQ(finder_.reached_by_peers(), (ReachedMembers{{{"toy", "one"}, "a:1"}}));
+
+  run(6);
+  EXPECT_THAT(finder_.reached_by_peers(), IsEmpty()) << "the peer's probe is too old";
+}
+
 TEST_F(Estate, PeersThatStillReachTheHostAreBelievedOnlyAfterTheirOwnTimeout) {
   run(2);
   fail_host("a");

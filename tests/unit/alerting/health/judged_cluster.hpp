@@ -23,6 +23,7 @@ class JudgedCluster {
 
   /// Adds what the model does not have to the facts that the verdict sees.
   std::function<void(Facts&)> edit;
+  causes::ReachedMembers reached_by_peers;
 
   TargetId id() const { return cluster_->id(); }
   Verdict& verdict() { return engine_.verdict(); }
@@ -42,7 +43,7 @@ class JudgedCluster {
       if (!prober_) prober_.emplace(environment_, *cluster_, 0);
       const auto round = std::make_shared<Round>(*prober_->measure());
       if (edit) edit(*round->facts);
-      verdict().on_round(*round);
+      verdict().on_round(*round, reached_by_peers);
       watch_.on_round(*round, verdict().problems_of(id()));
     }
     return alerts();

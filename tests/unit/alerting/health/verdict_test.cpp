@@ -114,16 +114,10 @@ TEST(Verdict, ASplitBrainPagesBesideAnOutage) {
 
 TEST(Verdict, ALeaderThatAnotherDaemonReachesIsNotReportedAsMissing) {
   JudgedCluster cluster;
-  const auto peers_reach = [&cluster](std::string_view member) {
-    const causes::Affected affected{
-        .target = cluster.id(), .members = {}, .reached_by_peers = {std::string(member)}};
-    cluster.verdict().on_causes(
-        {{.kind = causes::Kind::link_fault, .host = "10.0.0.1", .affected = {affected}}});
-  };
   cluster.run(10);
-  peers_reach("10.0.0.1:5432");
+  cluster.reached_by_peers = {{cluster.id(), "10.0.0.1:5432"}};
   EXPECT_FALSE(cluster.run(120, kLeaderDown).contains("NoLeader"));
-  peers_reach("10.0.0.2:5432");
+  cluster.reached_by_peers = {{cluster.id(), "10.0.0.2:5432"}};
   EXPECT_TRUE(cluster.run(5, kLeaderDown).contains("NoLeader"));
 }
 
