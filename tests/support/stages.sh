@@ -81,7 +81,7 @@ tests() {
   shift 2
   report=$reports/${name//[^a-z0-9.]/-}.xml
   stage "$name" short_ctest --test-dir "$directory" --output-junit "$report" --output-on-failure --no-tests=error "$@"
-  if read -r p f s < <(tests/support/junit "$report") && [ $((p + f + s)) -gt 0 ]; then
+  if read -r p f s < <(tests/support/junit "$report" "$directory") && [ $((p + f + s)) -gt 0 ]; then
     [ "${CI:-}" != true ] || f=$((f + s)) s=0
     passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
     [ "$f" -eq 0 ] || failures+=("$name")
