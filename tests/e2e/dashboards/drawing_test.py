@@ -10,6 +10,7 @@ import functools
 import json
 import os
 import re
+import subprocess
 import sys
 import unittest
 import urllib.parse
@@ -25,8 +26,18 @@ MOMENTS = ("healthy", "fault")
 SECONDS = {"ns": 1e-9, "µs": 1e-6, "ms": 1e-3, "s": 1, "min": 60, "mins": 60}
 
 
+def leave_network_of_labs():
+    """Chromium aborts its requests whenever an address of its network changes, as when another test starts a lab."""
+    try:
+        os.unshare(os.CLONE_NEWNET)
+    except PermissionError:
+        return  # No lab can start either.
+    subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+
+
 def setUpModule():
     global VIEWER
+    leave_network_of_labs()
     VIEWER = dashboard_viewer.Viewer()
     unittest.addModuleCleanup(VIEWER.close)
     PICTURES.mkdir(parents=True, exist_ok=True)

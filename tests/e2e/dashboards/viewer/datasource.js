@@ -5,20 +5,12 @@ import { from } from "rxjs";
 import { framesOf } from "../display/frames";
 
 const DEFAULT_SCRAPE_SECONDS = 15;
-const ATTEMPTS = 5;
 
 /** What was fetched for the current dashboard: the bytes of all responses, and the number of series of each panel. */
 export const traffic = { bytes: 0, series: {} };
 
-async function request(path, parameters, attempt = 1) {
-  let text;
-  try {
-    text = await (await fetch(`/api/v1/${path}?${new URLSearchParams(parameters)}`)).text();
-  } catch (error) {
-    // Chromium aborts its requests whenever an address of this machine changes, as when another test starts a lab.
-    if (attempt === ATTEMPTS) throw error;
-    return request(path, parameters, attempt + 1);
-  }
+async function request(path, parameters) {
+  const text = await (await fetch(`/api/v1/${path}?${new URLSearchParams(parameters)}`)).text();
   traffic.bytes += text.length;
   const response = JSON.parse(text);
   if (response.status !== "success") throw new Error(response.error);
