@@ -22,6 +22,7 @@ namespace kafka = wire::kafka;
 constexpr std::size_t kInFlightBytes = std::size_t{48} << 10;
 constexpr std::size_t kMostReplyBytes = std::size_t{64} << 20;
 constexpr std::size_t kMostSmallReplyBytes = std::size_t{1} << 20;  // ApiVersions and the log-in
+constexpr std::size_t kFirstReadBytes = std::size_t{4} << 10;
 constexpr std::size_t kReadAtOnce = std::size_t{64} << 10;
 constexpr std::size_t kKeptBuffer = std::size_t{1} << 20;
 
@@ -43,6 +44,7 @@ std::string KafkaConnection::masked(std::string_view reply) const {
 
 void KafkaConnection::close() {
   stream_.reset();
+  std::string().swap(buffer_);
   begin_ = end_ = 0;
 }
 
@@ -301,15 +303,18 @@ Task<Result<std::string_view>> KafkaConnection::read_frame(std::size_t max_bytes
 Task<Result<void>> KafkaConnection::fill(std::size_t needed, SteadyTime deadline) {
   // The reply is decoded before anything else runs on the loop, so its share ends here.
   net::ReplyMemory memory;
+  const std::size_t largest = std::max(needed, kReadAtOnce);
   while (end_ - begin_ < needed) {
+    // Most connections only get small replies, so the buffer grows only after a read has filled it.
+    const bool was_full = end_ == buffer_.size();
     if (begin_ > 0) {
       std::copy(buffer_.begin() + static_cast<std::ptrdiff_t>(begin_),
                 buffer_.begin() + static_cast<std::ptrdiff_t>(end_), buffer_.begin());
       end_ -= begin_;
       begin_ = 0;
     }
-    if (buffer_.size() - end_ < std::min(kReadAtOnce / 4, needed - end_) || buffer_.size() < kReadAtOnce) {
-      const auto size = std::clamp(buffer_.size() * 2, kReadAtOnce, needed + kReadAtOnce);
+    if (was_full && buffer_.size() < largest) {
+      const auto size = std::clamp(buffer_.size() * 2, kFirstReadBytes, largest);
       const auto granted = co_await memory.grow_to(size, deadline);
       if (!granted) co_return granted;
       buffer_.resize(size);

@@ -11,10 +11,6 @@
 #include <future>
 #include <random>
 
-#if __has_feature(address_sanitizer)
-#include <sanitizer/allocator_interface.h>
-#endif
-
 #include "daemon/core/base/text.hpp"
 #include "tests/integration/kafka/kafka_support.hpp"
 #include "tests/integration/support.hpp"
@@ -35,15 +31,6 @@ constexpr std::size_t kMostGrowth = std::size_t{256} * 1024;
 std::uint64_t from_environment(const char* name, std::uint64_t otherwise) {
   const char* const text = std::getenv(name);
   return parse_uint64(text == nullptr ? "" : text).value_or(otherwise);
-}
-
-/// Bytes of the heap that are in use.
-std::size_t heap_in_use() {
-#if __has_feature(address_sanitizer)
-  return __sanitizer_get_current_allocated_bytes();
-#else
-  return qw::test::allocated_bytes();
-#endif
 }
 
 std::size_t open_descriptors() {
@@ -178,7 +165,7 @@ TEST(Kafka, ChaosForManyRoundsTellsNothingFalseAndLeavesNothingBehind) {
   const Truth truth(watched.until(is_whole));
   for (int warm = 0; warm < 10; ++warm) watched.round();
   watched.reset_on_call();
-  const auto heap = heap_in_use();
+  const auto heap = qw::test::allocated_bytes();
   const auto descriptors = open_descriptors();
   const auto coroutines = async::live_tasks();
 
@@ -207,11 +194,11 @@ TEST(Kafka, ChaosForManyRoundsTellsNothingFalseAndLeavesNothingBehind) {
   // Each broker that was asked about reassignments keeps a second connection (KafkaBroker::aside).
   EXPECT_LE(open_descriptors(), descriptors + lab.nodes("kafka").size());
   watched.reset_on_call();
-  EXPECT_LT(heap_in_use(), heap + kMostGrowth);
+  EXPECT_LT(qw::test::allocated_bytes(), heap + kMostGrowth);
   fmt::print(
       "{} rounds, {} deeds, {} rounds with somebody silent, {} whole, longest {:.0f} ms, heap {:+.1f} KB\n",
       rounds, havoc.deeds(), dark, whole, seconds(longest) * 1000,
-      (static_cast<double>(heap_in_use()) - static_cast<double>(heap)) / 1024);
+      (static_cast<double>(qw::test::allocated_bytes()) - static_cast<double>(heap)) / 1024);
 }
 
 }  // namespace

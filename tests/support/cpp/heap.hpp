@@ -3,16 +3,23 @@
 
 #include <cstddef>
 
+#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
+#include <sanitizer/allocator_interface.h>
+#endif
+
 namespace qw::test {
 
-/// 0 under a sanitizer, whose allocator reports no statistics.
+/// The bytes of the heap that are in use.
 inline std::size_t allocated_bytes() {
-#if __GLIBC_PREREQ(2, 33)
+#if __has_feature(address_sanitizer) || __has_feature(thread_sanitizer)
+  return __sanitizer_get_current_allocated_bytes();
+#elif __GLIBC_PREREQ(2, 33)
   const auto info = ::mallinfo2();
+  return info.uordblks + info.hblkhd;
 #else
   const auto info = ::mallinfo();
-#endif
   return static_cast<std::size_t>(info.uordblks) + static_cast<std::size_t>(info.hblkhd);
+#endif
 }
 
 }  // namespace qw::test

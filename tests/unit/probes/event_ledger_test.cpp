@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include "probes/common/bookmarks.hpp"
 #include "tests/support/cpp/heap.hpp"
+#include "tests/support/cpp/sanitized.hpp"
 
 namespace qw::probes {
 namespace {
@@ -76,8 +77,7 @@ TEST(EventLedger, ForgetsAfterItsWindowAndAfterASkip) {
 
 TEST(EventLedger, TenMillionStreamsStayUnderTheCap) {
   const auto before = test::allocated_bytes();
-  // A sanitizer has an allocator of its own, which reports no statistics.
-  const std::uint64_t streams = before == 0 ? 250'000 : 10'000'000;
+  const std::uint64_t streams = test::kSanitized ? 250'000 : 10'000'000;
   EventLedger ledger(10min);
   for (std::uint64_t stream = 0; stream < streams; ++stream) {
     for (const std::uint64_t number : {1U, 3U})
