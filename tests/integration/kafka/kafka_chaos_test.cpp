@@ -10,6 +10,7 @@
 #include <filesystem>
 #include <future>
 #include <random>
+#include <set>
 
 #include "daemon/core/base/text.hpp"
 #include "tests/integration/kafka/kafka_support.hpp"
@@ -153,6 +154,20 @@ class Truth {
   double lag_ = 0;
 };
 
+/// The lanes (KafkaLane) that have timed out, each of which keeps a connection of its own.
+class SeparateLanes {
+ public:
+  void note(const Round& round) {
+    for (const auto& warning : round.facts->warnings) {
+      if (warning.reason == GapReason::timeout) lanes_.emplace(warning.member, warning.part);
+    }
+  }
+  std::size_t size() const { return lanes_.size(); }
+
+ private:
+  std::set<std::pair<std::string, std::string>> lanes_;
+};
+
 TEST(Kafka, ChaosForManyRoundsTellsNothingFalseAndLeavesNothingBehind) {
   QW_NEED_LAB();
   QW_NEED_KAFKA();
@@ -162,8 +177,13 @@ TEST(Kafka, ChaosForManyRoundsTellsNothingFalseAndLeavesNothingBehind) {
   lab::Lab lab;
   begin_kafka(lab, 3);
   WatchedTarget watched(kKafka, kafka_options_of(lab), kPace);
-  const Truth truth(watched.until(is_whole));
-  for (int warm = 0; warm < 10; ++warm) watched.round();
+  SeparateLanes lanes;
+  const auto has_recovered = [&lanes](const Round& round) {
+    lanes.note(round);
+    return is_whole(round);
+  };
+  const Truth truth(watched.until(has_recovered));
+  for (int warm = 0; warm < 10; ++warm) lanes.note(watched.round());
   watched.reset_on_call();
   const auto heap = qw::test::allocated_bytes();
   const auto descriptors = open_descriptors();
@@ -179,11 +199,12 @@ TEST(Kafka, ChaosForManyRoundsTellsNothingFalseAndLeavesNothingBehind) {
     const Round round = watched.round();
     longest = std::max(longest, Nanoseconds(round.finished - round.started));
     truth.check(round);
+    lanes.note(round);
     dark += round.facts->unanswered.empty() ? 0 : 1;
     whole += is_whole(round) ? 1 : 0;
   }
   havoc.mend_all();
-  truth.check(watched.until(is_whole));
+  truth.check(watched.until(has_recovered));
   EXPECT_LT(longest, 10s) << "no round hangs";
   EXPECT_TRUE(watched.on_call().raised("QuorumwatchPartitionsUnderReplicated") ||
               watched.on_call().raised("QuorumwatchQuorumLost"));
@@ -192,7 +213,7 @@ TEST(Kafka, ChaosForManyRoundsTellsNothingFalseAndLeavesNothingBehind) {
   EXPECT_GT(dark, rounds / 10);
   EXPECT_EQ(async::live_tasks(), coroutines);
   // Each broker that was asked about reassignments keeps a second connection (KafkaBroker::aside).
-  EXPECT_LE(open_descriptors(), descriptors + lab.nodes("kafka").size());
+  EXPECT_LE(open_descriptors(), descriptors + lab.nodes("kafka").size() + lanes.size());
   watched.reset_on_call();
   EXPECT_LT(qw::test::allocated_bytes(), heap + kMostGrowth);
   fmt::print(
