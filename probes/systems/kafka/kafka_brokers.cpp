@@ -106,6 +106,8 @@ void KafkaBrokers::begin_round() {
     broker->failures.clear();
     broker->throttled = false;
     broker->named_controller.reset();
+    // It may stay idle for days after a large reply.
+    if (broker->aside) broker->aside->release_buffer();
   }
 }
 

@@ -44,6 +44,12 @@ std::string KafkaConnection::masked(std::string_view reply) const {
 
 void KafkaConnection::close() {
   stream_.reset();
+  begin_ = end_;
+  release_buffer();
+}
+
+void KafkaConnection::release_buffer() {
+  if (begin_ != end_) return;
   std::string().swap(buffer_);
   begin_ = end_ = 0;
 }
@@ -234,7 +240,6 @@ Task<Result<void>> KafkaConnection::exchange(std::vector<KafkaRequest> requests,
       done.error().kind() == ErrorKind::refused)
     done = std::unexpected(net::with_fix(done.error(), net::Mistake::maybe_sasl_missing));
   if (!done) close();
-  if (begin_ == end_ && buffer_.size() > kKeptBuffer) std::string().swap(buffer_);
   if (!done) co_return fail_at(ErrorStep::request, done.error());
   co_return done;
 }

@@ -48,6 +48,8 @@ class KafkaConnection {
   Task<Result<void>> open(SteadyTime deadline);
   bool is_open() const { return stream_ != nullptr; }
   void close();
+  /// Frees the receive buffer, unless it has unread bytes. Only between exchanges.
+  void release_buffer();
 
   /// The version of a request that both speak; nothing: this broker does not know it. Only while open.
   std::optional<std::int16_t> version(wire::kafka::Api api) const { return versions_.choose(api); }

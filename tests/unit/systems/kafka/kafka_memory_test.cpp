@@ -2,6 +2,7 @@
 #include "probes/systems/kafka/kafka_brokers.hpp"
 #include "tests/support/cpp/heap.hpp"
 #include "tests/unit/systems/kafka/kafka_fixture.hpp"
+#include "tests/unit/systems/kafka/wire/kafka_batch.hpp"
 
 namespace qw::probes {
 namespace {
@@ -30,9 +31,10 @@ class KafkaMemory : public KafkaFixture {
     return std::make_unique<KafkaConnection>(access.connect({"127.0.0.1", broker(1).port()}));
   }
 
-  static std::size_t freed_by_destroying(std::unique_ptr<KafkaConnection> connection) {
+  template <class T>
+  static std::size_t freed_by_destroying(std::unique_ptr<T> owner) {
     const auto before = qw::test::allocated_bytes();
-    connection.reset();
+    owner.reset();
     return before - std::min(before, qw::test::allocated_bytes());
   }
 };
@@ -50,6 +52,22 @@ TEST_F(KafkaMemory, AClosedConnectionKeepsNoBuffer) {
   ASSERT_GT(read_metadata(*connection, 1).at(0), 100'000U);
   connection->close();
   EXPECT_LT(freed_by_destroying(std::move(connection)), 4U << 10U);
+}
+
+TEST_F(KafkaMemory, AFetchLeavesNoBufferAfterTheNextRound) {
+  auto& records = topic("orders", {1}).partitions[0].records;
+  for (std::int64_t offset = 10; offset < 3000; ++offset)
+    records += wire::kafka::print({.first = offset, .last = offset});
+  ASSERT_GT(records.size(), 200'000U);
+  watch();
+  ask();
+  Question fetch;
+  fetch.reads.push_back({.topic = "orders", .partition = 0, .from = 10});
+  for (int time = 0; time < 2; ++time) {
+    ASSERT_EQ(ask(std::chrono::seconds(5), fetch).first_readable.at(0).offset, 10U);
+    ask();
+  }
+  EXPECT_LT(freed_by_destroying(std::move(probe_)), 100'000U);
 }
 
 TEST_F(KafkaMemory, ReadsPipelinedRepliesOfAnySize) {
