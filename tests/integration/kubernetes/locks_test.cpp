@@ -29,6 +29,16 @@ Round until_another(WatchedTarget& target, const std::string& holder) {
   return target.until([&](const Round& now) { return !holder_in(now).empty() && holder_in(now) != holder; });
 }
 
+/// The release of a Lease may fall between two polls. The handover is then known to be planned only if a
+/// renewal has shown that the Lease could not have expired yet.
+void until_renewed(WatchedTarget& target) {
+  const auto renewed =
+      target.until([](const Round& now) { return !holder_in(now).empty(); }).facts->grants.front().renewed;
+  target.until([&](const Round& now) {
+    return !holder_in(now).empty() && now.facts->grants.front().renewed != renewed;
+  });
+}
+
 TEST(EtcdLock, IsHeldByTheOldestCandidate) {
   QW_NEED_LAB();
   lab::Lab lab;
@@ -80,6 +90,7 @@ TEST(KubernetesLease, EachChangeOfHandsIsCountedOnceWithItsCause) {
           std::ranges::count(response.facts->claims, Claim::not_leader, &LeadershipClaim::claim);
       return stands_by == 1 && !holder_in(now).empty() && leader_in(response, lab).name == holder_in(now);
     }));
+    until_renewed(leases);
     ASSERT_TRUE(i < planned ? lab.run({"kill", holder, "--in-order"}) : lab.run({"kill", holder}));
     until_another(leases, holder);
     if (i < planned) expect_quiet(leases, forced);
