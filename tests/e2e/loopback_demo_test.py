@@ -159,13 +159,15 @@ class LoopbackDemo(unittest.TestCase):
 
     def test_ctrl_c_during_the_installation_prints_no_traceback(self):
         self.copy()
-        # Stands for a user who presses Ctrl-C while the packages are installed.
+        # Stands for a user who presses Ctrl-C while the packages are installed. A terminal signals the whole process group.
         installer = self.root / "tests/packages"
-        installer.write_text('#!/bin/sh\nkill -INT "$PPID"\nexec sleep infinity\n')
+        installer.write_text("#!/bin/sh\nkill -INT 0\nexec sleep infinity\n")
         installer.chmod(0o755)
         # A shell that starts the tests in the background makes them ignore SIGINT.
         command = [*AS_USER, "env", "--default-signal=INT", "-iC", str(self.root), PATH, "deploy/demo/run"]
-        stopped = subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=False)
+        stopped = subprocess.run(
+            command, capture_output=True, text=True, timeout=PATIENCE, check=False, process_group=0
+        )
         self.assertIn("removing everything", stopped.stdout)
         self.assertEqual((stopped.returncode, stopped.stderr), (0, ""))
 
