@@ -6,11 +6,14 @@ import html
 import json
 import os
 import re
+import time
 import urllib.error
 import urllib.parse
 import urllib.request
+from datetime import datetime
 from pathlib import Path
 
+from support import barrier
 from support.measured import Program
 from support.paths import DAEMON
 from support.waiting import PATIENCE, until
@@ -36,6 +39,11 @@ class Daemon:
     def __init__(self, address, port=10979):
         self.url = f"http://{address}:{port}"
         until(lambda: self.get("/-/ready"), PATIENCE, "the daemon to be ready", ignoring=OSError)
+        barrier.register(self)
+
+    def runs_at(self, addresses):
+        """Whether the barrier of a lab with these reachable addresses waits for this daemon."""
+        return urllib.parse.urlsplit(self.url).hostname in addresses
 
     def get(self, path, timeout=30, method="GET"):
         with urllib.request.urlopen(urllib.request.Request(self.url + path, method=method), timeout=timeout) as reply:
@@ -181,10 +189,42 @@ class Daemon:
             re.search(r"Quorumwatch(\w+)", event["subject"])[1] for event in events if event["what"] == "firing"
         } - set(_ALWAYS_ALLOWED)
 
-    def rounds(self, count):
-        query = "min(q_probe_rounds_total)"
-        (first,) = until(lambda: self.values(query), PATIENCE, "a round")
-        until(lambda: self.values(query) >= [first + count], PATIENCE, f"{count} rounds")
+    def has_probed_since(self, since):
+        """Whether the last completed probe round of every target began after this Unix time."""
+        try:
+            # A target is not listed before its first probe round.
+            self.get("/-/ready")
+        except urllib.error.HTTPError as error:
+            error.close()
+            return False
+        targets = json.loads(self.get("/api/v1/targets"))["targets"]
+        return all(datetime.fromisoformat(target["at"]).timestamp() > since for target in targets)
+
+    def catch_up(self):
+        """The barrier for this daemon. Call it before a fault that does not pass through the lab, such as an SQL command."""
+        since = time.time()
+        until(lambda: self.has_probed_since(since), PATIENCE, "a new probe round")
+
+    def rounds(self, count, meanwhile=lambda: None):
+        """Lets a state last for a number of probe rounds. Calls `meanwhile` several times in each."""
+        await_rounds([self], count, meanwhile)
+
+
+def await_rounds(daemons, count, meanwhile=lambda: None):
+    """Waits until every target of these daemons has completed `count` further probe rounds."""
+
+    def completed(daemon):
+        return daemon.values("min(q_probe_rounds_total)")
+
+    first = {daemon: until(functools.partial(completed, daemon), PATIENCE, "a probe round")[0] for daemon in daemons}
+
+    def have_completed(number):
+        meanwhile()
+        return all(completed(daemon) >= [before + number] for daemon, before in first.items())
+
+    # Each round has its own timeout, because many rounds can take longer than PATIENCE.
+    for number in range(1, count + 1):
+        until(functools.partial(have_completed, number), PATIENCE, f"probe round {number} of {count}", pause=0.2)
 
 
 class LocalDaemon(Daemon, Program):
@@ -211,3 +251,8 @@ class LocalDaemon(Daemon, Program):
             return re.search(r"listening.*?(127\.0\.0\.1:\d+)", output())
 
         self.url = "http://" + until(listening, 60, lambda: "the daemon to listen:\n" + output()[-2000:], pause=0.02)[1]
+        barrier.register(self)
+
+    def runs_at(self, addresses):
+        """It can reach every lab, so it takes part in all barriers until it exits or is frozen."""
+        return self.process.poll() is None and ") T " not in Path(f"/proc/{self.pid}/stat").read_text(encoding="utf-8")

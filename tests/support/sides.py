@@ -13,14 +13,7 @@ class Sides(drills.Drill):
         self.daemon.rounds(3)
 
     def for_rounds(self, count: int, action: Callable[[], object]) -> None:
-        """Repeats the action several times in each probe round."""
-        (first,) = self.daemon.values("min(q_probe_rounds_total)")
-
-        def is_done() -> bool:
-            action()
-            return bool(self.daemon.values(f"min(q_probe_rounds_total) >= {first + count}"))
-
-        until(is_done, PATIENCE, f"{count} rounds", pause=0.2)
+        self.daemon.rounds(count, action)
 
     def expect_lag(self, location: str, write: Callable[[], object]) -> None:
         """Writes until the daemon has located the replica's lag."""

@@ -6,11 +6,9 @@ import os
 import re
 import signal
 import subprocess
-import time
 from datetime import datetime
 
 from support.conformance import replaying
-from support.conformance.column import wait
 from support.daemon import Daemon
 
 INTERVAL = 2
@@ -71,14 +69,6 @@ class CellDaemon(Daemon):
         if self.pid:
             self.column.shut_down(self.name, self.port)
         self.pid = None
-
-    def round_count(self):
-        return int(min(self.values("q_probe_rounds_total"), default=0))
-
-    def rounds(self, count):
-        last = self.round_count() + count
-        time.sleep((count - 1) * INTERVAL)
-        wait(lambda: self.round_count() >= last, f"{count} probe rounds")
 
     def active(self, state=None):
         """The pending and firing alerts, each with the time at which it became pending."""

@@ -11,6 +11,7 @@ import threading
 import time
 from pathlib import Path
 
+from support import barrier
 from support.conformance.scenarios import CHECKED, SCENARIOS
 from support.lab.qwlab import ask
 from support.pasting import Round
@@ -144,6 +145,7 @@ class Column(Watching):
         return self.names
 
     def stop_member(self, name):
+        barrier.wait(self.path("lab"))
         self.shut_down(name, self.node(name)["port"], self.stop_signal)
 
     def start_member(self, name):
@@ -151,7 +153,6 @@ class Column(Watching):
 
     def restart(self, name):
         self.stop_member(name)
-        time.sleep(4)  # At least one probe round finds the member down.
         self.start_member(name)
 
     def fail_over(self):
@@ -197,9 +198,10 @@ class Column(Watching):
         raise NotImplementedError
 
     def crash(self, name):
-        """Returns when the member responds again."""
+        """Returns when the member responds again. The daemons must notice the restart even if no probe fails."""
         self.kill(name)
-        self.start_member(name)
+        with barrier.same_step():
+            self.start_member(name)
         self.settle()
 
     def store_data(self):
@@ -212,11 +214,12 @@ class Column(Watching):
 
     def heal(self):
         self.lab("heal")
-        for name, node in self.lab("show")["nodes"].items():
-            if name in self.names and node["state"] == "stopped":
-                self.lab("cont", name)
-            elif name in self.names and node["state"] == "dead":
-                self.start_member(name)
+        with barrier.same_step():
+            for name, node in self.lab("show")["nodes"].items():
+                if name in self.names and node["state"] == "stopped":
+                    self.lab("cont", name)
+                elif name in self.names and node["state"] == "dead":
+                    self.start_member(name)
 
     # Helpers.
 

@@ -76,7 +76,6 @@ class Play:
         for name in reversed(self.column.restartable()):
             self.column.restart(name)
             self.column.settle()
-            self.watched.rounds(2)
         self.aftermath()
 
     def failover(self):
@@ -207,7 +206,7 @@ class Play:
         fresh.rounds(2)
         for _ in range(3):
             self.column.crash(name)
-            self.watched.rounds(2)
+        self.watched.catch_up()
         self.cell.steady = time.time()
         self.await_alert(fresh)
         self.restart_daemon(PAGE_OBSERVED_SECONDS)

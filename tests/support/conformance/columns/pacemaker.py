@@ -1,5 +1,6 @@
 import json
 
+from support import barrier
 from support.conformance.column import Column, wait
 
 
@@ -64,6 +65,7 @@ class Pacemaker(Column):
         return self.names[1:]
 
     def stop_member(self, name):
+        barrier.wait(self.path("lab"))
         self.shell(
             "crm_node --name; kill $(pidof pacemakerd); while pidof pacemakerd; do sleep 0.5; done; corosync-cfgtool -H",
             self.inside(name),

@@ -2,6 +2,7 @@ import glob
 import signal
 import subprocess
 
+from support import barrier
 from support.conformance.column import Column
 
 
@@ -65,8 +66,9 @@ class Postgres(Column):
         old, new, other = self.names
         self.stop_member(old)
         self.sql(new, "SELECT pg_promote()")
-        self.stop_member(other)
-        self.lab("start", old, other, "--follow", new)
+        with barrier.same_step():
+            self.stop_member(other)
+            self.lab("start", old, other, "--follow", new)
 
     def switch_over(self):
         """A failover that can be repeated: the new primary becomes the first of `names`."""

@@ -1,4 +1,6 @@
-from support import runbook_pages
+import contextlib
+
+from support import barrier, runbook_pages
 from support.conformance.column import Column, QueueColumn, wait
 from support.lab.qwlab import ask
 
@@ -11,6 +13,14 @@ class _Redis(Column):
     def command(self, name, *words):
         with ask.Redis(self.address(name), self.node(name)["port"], timeout=30) as server:
             return server.ask(*words)
+
+    @contextlib.contextmanager
+    def saved(self, name):
+        """Stop the server in this block. It would lose what it received while the barrier waited after the snapshot."""
+        barrier.wait(self.path("lab"))
+        self.command(name, "SAVE")
+        with barrier.same_step():
+            yield
 
     def grant(self):
         self.variables = {"REDIS_NODES": " ".join(self.members())}
@@ -73,8 +83,8 @@ class Redis(_Redis, QueueColumn):
         return {key: value for key, value in super().tls_keys().items() if not key.startswith("sentinel")}
 
     def stop_member(self, name):
-        self.command(name, "SAVE")
-        super().stop_member(name)
+        with self.saved(name):
+            super().stop_member(name)
 
     def fail_over(self):
         old = self.leader()
@@ -157,8 +167,8 @@ class RedisCluster(_Redis):
         )[0]
 
     def stop_member(self, name):
-        self.command(name, "SAVE")
-        super().stop_member(name)
+        with self.saved(name):
+            super().stop_member(name)
 
     def fail_over(self):
         new = self.follower()

@@ -1,6 +1,5 @@
 import socket
 import struct
-import time
 
 from support.conformance.column import Column
 from support.lab.qwlab import ask
@@ -44,8 +43,8 @@ class Zookeeper(Column):
         return self.names
 
     def crash(self, name):
+        """A restart counts only if a probe is refused, so these are two steps."""
         self.kill(name)
-        time.sleep(4)  # A restart counts only if a probe is refused.
         self.start_member(name)
         self.settle()
 

@@ -4,6 +4,7 @@ import contextlib
 from dataclasses import dataclass
 from pathlib import Path
 
+from support import barrier
 from support.conformance.column import wait
 from support.lab.qwlab import certificates
 from support.pasting import BLOCKS
@@ -117,7 +118,8 @@ class Harmless:
     def swap_server(self, name):
         """Starts a new process at the member's address. The daemons see nothing of the old process's end."""
         self.kill(name)
-        self.start_member(name)
+        with barrier.same_step():
+            self.start_member(name)
 
     @contextlib.contextmanager
     def returned_leader(self):
@@ -126,7 +128,8 @@ class Harmless:
         If it can commit alone (`split_brain`), assert after the yield that it has no new write."""
         old = self.leader()
         self.hang(old)
-        self.lab("cut", old)
+        with barrier.same_step():
+            self.lab("cut", old)
         wait(self.accepts_write, "a new leader")
         self.fleet.await_checks()
         self.lab("cont", old)

@@ -8,7 +8,7 @@ import time
 
 from support.conformance import replaying
 from support.conformance.column import wait
-from support.daemon import Daemon
+from support.daemon import Daemon, await_rounds
 from support.waiting import PATIENCE, until
 
 SIZE = 3
@@ -66,15 +66,22 @@ class Fleet:
         """For each daemon, the probe rounds in which a write check of the cluster has succeeded, for each member."""
         return self.totals(f"count_over_time(q_service_duration_seconds{_WRITES}[30m])")
 
-    def round_counts(self):
-        return self.totals('q_probe_rounds_total{target=~"cluster.*"}')
-
     def rounds(self, count):
-        self._await_increase(self.round_counts, count, "probe rounds", PATIENCE)
+        await_rounds(self.daemons.values(), count)
 
     def await_checks(self, count=3, seconds=PATIENCE):
         """Waits until every daemon has verified further writes, and reports neither an outage nor a gap."""
-        self._await_increase(self.checks, count, "successful write checks", seconds)
+        first = self.checks()
+
+        def increases():
+            return [now - before for now, before in zip(self.checks(), first, strict=True)]
+
+        until(
+            lambda: min(increases()) >= count,
+            seconds,
+            lambda: f"{count} successful write checks; seen: {increases()}",
+            pause=1,
+        )
         problems = f'count(q_service_outage_seconds{_WRITES} or q_target_incomplete{{part="write_check"}})'
         until(lambda: not any(self.totals(problems)), seconds, "the check's outage or gap to end", pause=1)
 
@@ -109,11 +116,3 @@ class Fleet:
             except OSError as problem:
                 lines.append(f"{name}: {problem}")
         return lines
-
-    def _await_increase(self, read, count, what, seconds):
-        first = read()
-
-        def increases():
-            return [now - before for now, before in zip(read(), first, strict=True)]
-
-        until(lambda: min(increases()) >= count, seconds, lambda: f"{count} {what}; seen: {increases()}", pause=1)

@@ -5,6 +5,7 @@ import itertools
 import math
 import pathlib
 import signal
+import time
 
 from support.conformance.column import Column, wait
 from support.conformance.columns import consul, etcd, kafka, mongodb, mysql, nats, postgres, rabbitmq, redis, zookeeper
@@ -41,6 +42,12 @@ class Cluster(Column):
 
     def up_options(self, machines, plan):
         return f"{self.up} --members {self.size}"
+
+    def restart(self, name):
+        """A campaign follows the clock instead of the lab's barrier."""
+        self.stop_member(name)
+        time.sleep(4)
+        self.start_member(name)
 
     def start(self):
         super().start()

@@ -2,6 +2,7 @@ import contextlib
 import os
 import socket
 
+from support import barrier
 from support.conformance.column import wait
 from support.conformance.columns import redis
 from support.conformance.harmless.column import Bound, Harmless
@@ -27,8 +28,8 @@ class _Redis(Harmless):
         super().write_through(name, data[:16])
 
     def kill(self, name):
-        self.command(name, "SAVE")
-        super().kill(name)
+        with self.saved(name):
+            super().kill(name)
 
     def seed(self):
         self.command(self.leader(), "SET", "{bar}order", "paid")
@@ -84,8 +85,9 @@ class _Redis(Harmless):
     def down(self, name):
         """The host loses power, so connections time out."""
         self.kill(name)
-        self.lab("cut", name)
-        self.lab("cut", name, "--from", *self.fleet.daemons)
+        with barrier.same_step():
+            self.lab("cut", name)
+            self.lab("cut", name, "--from", *self.fleet.daemons)
         yield
         self.heal()
 
@@ -134,7 +136,8 @@ class Redis(_Redis, redis.Redis):
     @contextlib.contextmanager
     def isolated_sentinel(self, host):
         self.kill(host)
-        self.lab("cut", host)
+        with barrier.same_step():
+            self.lab("cut", host)
         yield
         self.heal()
 
@@ -192,7 +195,8 @@ class RedisCluster(_Redis, redis.RedisCluster):
         old, new = self.leader(), self.follower()
         changes = self.info(old, "persistence")["rdb_changes_since_last_save"]
         self.hang(old)
-        self.lab("cut", old)
+        with barrier.same_step():
+            self.lab("cut", old)
         wait(lambda: self.command(new, "ROLE")[0] == "master", "a new primary")
         self.fleet.await_checks()
         self.lab("cont", old)
