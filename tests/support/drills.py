@@ -205,9 +205,11 @@ class Drill(unittest.TestCase):
         return done.stdout
 
     def start_server(self, server, *options):
-        """Returns the rows that the server has when it responds."""
+        """Returns the rows that the server has when it is ready."""
         self.lab("start", server, *options)
-        return until(lambda: self.rows(server), PATIENCE, f"{server} to start", ignoring=AssertionError)
+        rows = self.rows(server)
+        self.assertTrue(rows, f"{server} has started without rows")
+        return rows
 
     def diverge(self, old, new):
         """Writes to both primaries until the alert fires. Returns the application, which stays on `new`."""

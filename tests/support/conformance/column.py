@@ -148,8 +148,8 @@ class Column(Watching):
         barrier.wait(self.path("lab"))
         self.shut_down(name, self.node(name)["port"], self.stop_signal)
 
-    def start_member(self, name):
-        self.lab("start", name)
+    def start_member(self, name, *options):
+        self.lab("start", name, *options)
 
     def restart(self, name):
         self.stop_member(name)
@@ -213,13 +213,14 @@ class Column(Watching):
         self.start()
 
     def heal(self):
+        """Members may need each other to become ready, so none is waited for. Call settle() for that."""
         self.lab("heal")
         with barrier.same_step():
             for name, node in self.lab("show")["nodes"].items():
                 if name in self.names and node["state"] == "stopped":
                     self.lab("cont", name)
                 elif name in self.names and node["state"] == "dead":
-                    self.start_member(name)
+                    self.start_member(name, "--no-wait")
 
     # Helpers.
 

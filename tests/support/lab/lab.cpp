@@ -165,6 +165,8 @@ Result<std::string> Lab::run(std::vector<std::string> arguments) const {
                                       std::to_string(::getpid())};
   if (std::getenv("QW_KEEP_LAB") == nullptr) command.emplace_back("--temporary");
   const std::string verb = arguments.empty() ? "" : arguments.front();
+  // The caller's thread also runs the probes, which must not miss the start of a server.
+  if (verb == "start") arguments.emplace_back("--no-wait");
   command.insert(command.end(), std::make_move_iterator(arguments.begin()),
                  std::make_move_iterator(arguments.end()));
   auto ended = execute(std::move(command));

@@ -105,7 +105,7 @@ class Estate(Machines):
         self.lab("heal", machine)
         (self.directory / "lab/data" / machine.replace("node", "chrony") / "chronyd.pid").unlink(missing_ok=True)
         if dead := self.servers(machine, "dead"):
-            self.lab("start", *sorted(dead, key=lambda name: not name.startswith("postgres")))
+            self.lab("start", "--no-wait", *sorted(dead, key=lambda name: not name.startswith("postgres")))
 
     def set_clock(self, machine, seconds_ahead):
         """Of Redis and chronyd. etcd, ZooKeeper and the kernel's packet timestamps keep the true time."""

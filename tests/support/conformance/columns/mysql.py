@@ -70,8 +70,8 @@ class Mariadb(_Mysql):
     split_brain, needs_history, rebuilt_after = True, ("partition",), ("failover", "partition", "routine")
     disk_options = "--durable"
 
-    def start_member(self, name):
-        self.lab("start", name, *([] if name == self.names[0] else ["--flag=--read-only"]))
+    def start_member(self, name, *options):
+        self.lab("start", name, *options, *([] if name == self.names[0] else ["--flag=--read-only"]))
 
     def exhaust_connections(self, clients):
         primary = self.names[0]
@@ -105,7 +105,6 @@ class Mariadb(_Mysql):
             "--innodb-log-file-size=8M --skip-test-db --skip-name-resolve"
         )
         self.start_member(name)
-        wait(lambda: self.sql(name, "SELECT 1"), "the new server")
         mysql.follow(self.address(name), self.addresses()[0])
 
     def outage(self):
@@ -131,10 +130,6 @@ class Galera(_Mysql):
 
     def failing_disks(self):
         return self.names[:1]
-
-    def start_member(self, name):
-        self.lab("start", name)
-        wait(lambda: self.sql(name, "SELECT count(*) FROM lab.t"), "the node to join", pause=2)
 
     def replace(self, name):
         self.stop_member(name)

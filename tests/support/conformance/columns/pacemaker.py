@@ -72,9 +72,8 @@ class Pacemaker(Column):
         )
         self.lab("kill", name, f"peer-{name}")
 
-    def start_member(self, name):
-        self.lab("start", name)
-        wait(lambda: f"{name} member" in self.admin("crm_node --list"), f"{name} to join")
+    def start_member(self, name, *options):
+        self.lab("start", name, *options)
         self.start_peer(name)
 
     def follower(self):

@@ -28,7 +28,7 @@ def get(address, port, path, headers, timeout=1.0, context=None):
     return exchange("GET", address, port, path, None, headers, context, timeout)
 
 
-def exchange(method, address, port, path, body, headers, context, timeout):
+def exchange(method, address, port, path, body, headers, context, timeout, parse=json.loads):
     import http.client  # As with ssl.
 
     if context:
@@ -41,7 +41,7 @@ def exchange(method, address, port, path, body, headers, context, timeout):
         text = response.read()
         if response.status not in (200, 201, 204):
             raise NotReady(f"{path}: HTTP {response.status}: {text[:300].decode(errors='replace')}")
-        return json.loads(text or "null")
+        return parse(text or b"null")
     except (OSError, http.client.HTTPException, ValueError) as problem:
         raise NotReady(f"{path}: {problem}") from None
     finally:

@@ -104,13 +104,13 @@ def session(address: str) -> Iterator[Callable[[str, int], bytes]]:
 
 def up(keeper, options):
     names = keeper.fresh_names("cassandra", 1 if options.replace else options.members)
-    addresses = {name: keeper.network.add_host(name) for name in names}
+    for name in names:
+        keeper.network.add_host(name)
     # The others find each other through the first.
     for group in (names[:1], names[1:]):
         for name in group:
             keeper.start(_process(keeper, options, name))
-        for name in group:
-            keeper.wait(lambda name=name: cql(addresses[name], "SELECT key FROM system.local"), f"{name} to serve", 240)
+        keeper.await_ready(*group)
     return names
 
 
@@ -190,4 +190,5 @@ def _process(keeper, options, name):
     ]
     process = keeper.process(name, "cassandra", name, command)
     process.facts = {"address": address, "port": PORT}
+    process.ready = lambda: cql(address, "SELECT key FROM system.local")
     return process

@@ -51,9 +51,7 @@ def up(keeper, options):
         keeper.network.add_host(name)
         set_offset(keeper, name, options.offset)
         _start(keeper, name, options.date)
-    for name in names:
-        address = keeper.network.hosts[name]["address"]
-        keeper.wait(lambda address=address: _offset(address) is not None, f"{name} to be synchronised")
+    keeper.await_ready(*names)
     return names
 
 
@@ -75,6 +73,7 @@ def _start(keeper, name, date):
     address = keeper.network.hosts[name]["address"]
     server = keeper.process(name, "chrony", name, ["env", "-C", folder, program(), "-x", "-d", "-u", "root", "-f", configuration])
     server.facts = {"address": address, "port": PORT, "command_port": COMMAND_PORT}
+    server.ready = lambda: _offset(address) is not None
     keeper.start(server)
     feeder = keeper.process(f"{name}-reference", "reference clock", name, [sys.executable, os.path.join(_FOLDER, "feed"), folder])
     feeder.facts = {"address": address}

@@ -70,7 +70,7 @@ def up(keeper, options):
         )
         process = keeper.process(name, "clickhouse", name, [options.binary, f"--config-file={directory}/config.xml"])
         process.facts = {"address": address, "port": PORT}
+        process.ready = lambda address=address: sql(address, "SELECT 1") == "1"
         keeper.start(process)
-    for name, address in addresses.items():
-        keeper.wait(lambda address=address: sql(address, "SELECT 1") == "1", f"{name} to answer")
+    keeper.await_ready(*names)
     return names

@@ -46,8 +46,7 @@ def up(keeper, options):
     }
     for number, name in enumerate(names):
         keeper.start(_process(keeper, options, name, homes, number < options.members))
-    for name in names[: options.members]:
-        keeper.wait(lambda name=name: _get(addresses[name], "/v1/status/leader"), f"{name} to see a leader")
+    keeper.await_ready(*names)
     if options.acl:
         keeper.wait(lambda: _get(addresses[names[0]], "/v1/agent/self", TOKEN), "the token to be known")
         # Consul 1.7 starts in the legacy ACL mode, which has no policies.
@@ -95,6 +94,7 @@ def _process(keeper, options, name, homes, serves):
         json.dump(settings, file)
     process = keeper.process(name, "consul", homes[name], [options.binary, "agent", "-config-file", path])
     process.facts = {"address": hosts[name]["address"], "port": PORT}
+    process.ready = lambda: _get(hosts[name]["address"], "/v1/status/leader")
     return process
 
 

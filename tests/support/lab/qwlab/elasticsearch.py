@@ -129,8 +129,7 @@ def up(keeper, options):
     ]
     process = keeper.process(name, "elasticsearch", name, command)
     process.facts = {"address": address, "port": opensearch.PORT}
+    process.ready = lambda: request(address, certificates, "GET", "/_cluster/health")["status"] != "red"
     keeper.start(process)
-    keeper.wait(
-        lambda: request(address, certificates, "GET", "/_cluster/health")["status"] != "red", f"{name} to serve", 300
-    )
+    keeper.await_ready(name)
     return [name]

@@ -30,8 +30,7 @@ def up(keeper, options):
     initial = ",".join(f"{name}=http://{address}:{cluster.peer_port}" for name, address in addresses.items())
     for name in names:
         keeper.start(cluster.process(name, addresses[name], ["--initial-cluster", initial, "--initial-cluster-state", "new"]))
-    for name in names:
-        keeper.wait(lambda name=name: cluster.has_leader(name), f"{name} to see a leader")
+    keeper.await_ready(*names)
     learners = keeper.fresh_names("etcd-learner", options.learners)
     for name in learners:
         cluster.add_learner(name, names[0], initial)
@@ -68,11 +67,13 @@ class _Cluster:
             command += ["--client-cert-auth", "--trusted-ca-file", self._certificates["ca"]]
         process = self._keeper.process(name, "etcd", name, command)
         process.facts = {"address": address, "port": self.port, "peer_port": self.peer_port, "url": client}
+        process.ready = lambda: self.has_leader(address)
         return process
 
-    def has_leader(self, name):
-        # `leader` is the only sign that is true from the first moment; the term is that of the last applied entry.
-        return int(self.ask(name, "/v3/maintenance/status").get("leader", "0")) != 0
+    def has_leader(self, address):
+        # Unlike the status, the metrics need neither a login nor the gRPC gateway.
+        metrics = ask.exchange("GET", address, self.port, "/metrics", None, {}, self._context, 5, parse=bytes.decode)
+        return "\netcd_server_has_leader 1\n" in metrics
 
     def add_learner(self, name, member, initial):
         address = self._keeper.network.add_host(name)
@@ -82,7 +83,7 @@ class _Cluster:
                           f"{name} to be admitted")
         self._keeper.start(self.process(name, address, ["--initial-cluster", f"{initial},{name}={peer}",
                                                         "--initial-cluster-state", "existing"]))
-        self._keeper.wait(lambda: self.has_leader(name), f"{name} to see a leader")
+        self._keeper.await_ready(name)
 
     def require_password(self, member):
         for path, body in (("user/add", {"name": "root", "password": ROOT_PASSWORD}),

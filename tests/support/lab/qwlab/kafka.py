@@ -81,6 +81,7 @@ def up(keeper, options):
     cluster.format()
     for name in dedicated + names:
         keeper.start(cluster.process(name))
+    keeper.await_ready(*dedicated, *names)
     for name in names:
         keeper.wait(lambda name=name: cluster.knows_all(name), f"{name} to know all brokers")
     cluster.warm_up()
@@ -129,7 +130,14 @@ class _Cluster:
         process = self._keeper.process(name, "kafka", name, command)
         process.facts = {"address": self._addresses[name], "port": PORT, "controller_port": CONTROLLER_PORT,
                          "peer_port": PEER_PORT, "node_id": self._ids[name]}
+        process.ready = lambda: self.serves(name)
         return process
+
+    def serves(self, name):
+        """A broker is no longer fenced, and a dedicated controller accepts connections."""
+        is_broker = name in self._brokers
+        with kafka_wire.Broker(self._addresses[name], PEER_PORT if is_broker else CONTROLLER_PORT) as server:
+            return not is_broker or self._ids[name] in server.brokers()
 
     def knows_all(self, name):
         with kafka_wire.Broker(self._addresses[name], PEER_PORT) as broker:

@@ -17,6 +17,8 @@ from .network import Network
 from .process import Process
 
 READY_SECONDS = 120
+# Several JVMs that start side by side on a busy machine take minutes.
+START_SECONDS = 300
 
 
 class Keeper:
@@ -73,6 +75,12 @@ class Keeper:
         process.start(extra)
         self._started_now.append(process)
         self.write_state()
+
+    def await_ready(self, *names):
+        """Waits until these servers are ready. A program without such a check is ready when it has started."""
+        for name in names:
+            if ready := self.processes[name].ready:
+                self.wait(ready, f"{name} to be ready", START_SECONDS)
 
     def wait(self, ready, what, seconds=READY_SECONDS):
         """Asks until `ready` says yes. A server that ends meanwhile, or an owner that does, ends the waiting."""

@@ -76,11 +76,9 @@ def up(keeper, options):
     def get(path):
         return ask.get(address, PORT, path, {"Authorization": f"Bearer {TOKEN}"}, context=context)
 
-    keeper.wait(
-        lambda: get("/apis/rbac.authorization.k8s.io/v1/namespaces/kube-system/rolebindings")["items"],
-        f"{name} to have its roles",
-        120,
-    )
+    role_bindings = "/apis/rbac.authorization.k8s.io/v1/namespaces/kube-system/rolebindings"
+    keeper.processes[name].ready = lambda: get(role_bindings)["items"]
+    keeper.await_ready(name)
     schedulers = keeper.fresh_names("scheduler", options.schedulers)
     access = [*tls, "--authorization-always-allow-paths=/metrics"]
     if options.kubeadm:

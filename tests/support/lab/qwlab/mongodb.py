@@ -83,7 +83,8 @@ def up(keeper, options):
     if options.standalone:
         (name,) = keeper.fresh_names("mongodb", 1)
         address = _start(keeper, options, name, "mongod", [])
-        keeper.wait(lambda: run(address, _ROOT), f"{name} to start", 120)
+        keeper.await_ready(name)
+        keeper.wait(lambda: run(address, _ROOT), f"{name} to create the user")
         return [name]
     if not options.shards:
         return _start_set(keeper, options, "mongodb", "rs0", _settings_of_members(options))
@@ -91,6 +92,7 @@ def up(keeper, options):
     router = _start(
         keeper, options, "mongodb-router", "mongos", [f"--configdb=settings/{_address(keeper, config)}:{PORT}"]
     )
+    keeper.await_ready("mongodb-router")
     for shard in (f"shard{number + 1}" for number in range(options.shards)):
         members = _start_set(keeper, options, f"mongodb-{shard}", shard, _settings_of_members(options), "--shardsvr")
         seed = f"{shard}/{_address(keeper, members[0])}:{PORT}"
@@ -121,8 +123,7 @@ def _start_set(keeper, options, stem, set_name, members, role=None):
         _start(keeper, options, name, "mongod", [f"--replSet={set_name}", "--oplogSize=16", *filter(None, [role])])
         for name in names
     ]
-    for name, address in zip(names, addresses, strict=True):
-        keeper.wait(lambda address=address: hello(address), f"{name} to start", 120)
+    keeper.await_ready(*names)
     config = {
         "_id": set_name,
         "configsvr": role == "--configsvr",
@@ -199,5 +200,6 @@ def _start(keeper, options, name, program, flags):
         ],
     )
     process.facts = {"address": address, "port": PORT}
+    process.ready = lambda: hello(address)
     keeper.start(process)
     return address

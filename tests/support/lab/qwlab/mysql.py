@@ -105,7 +105,7 @@ def up(keeper, options):
         keeper.start(
             _process(keeper, options, name, addresses), ["--wsrep-new-cluster"] if options.galera and first else []
         )
-        keeper.wait(lambda address=address: sql(address, "SELECT count(*) FROM mysql.user"), f"{name} to serve", 120)
+        keeper.await_ready(name)
         if options.group:
             sql(
                 address,
@@ -188,7 +188,15 @@ def _process(keeper, options, name, addresses):
         ]
     process = keeper.process(name, "mysql", name, command)
     process.facts = {"address": address, "port": PORT, "socket": f"{directory}/socket"}
+    process.ready = lambda: _serves(address, options.galera)
     return process
+
+
+def _serves(address, is_galera):
+    """A Galera node accepts connections before it has caught up with the cluster."""
+    if is_galera:
+        return sql(address, "SHOW STATUS LIKE 'wsrep_local_state_comment'").endswith("Synced")
+    return sql(address, "SELECT count(*) FROM mysql.user")
 
 
 def _replication(options, address, addresses):

@@ -34,6 +34,7 @@ def up(keeper, options):
     names = keeper.fresh_names("nats", options.members)
     addresses = {name: keeper.network.add_host(name) for name in names}
     certificates = keeper.make_certificates() if options.tls else None
+    context = ask.tls_context(certificates) if certificates else None
     for name, address in addresses.items():
         directory = Path(keeper.data_folder(name))
         settings = {
@@ -59,19 +60,25 @@ def up(keeper, options):
             (directory / included).touch()
         process = keeper.process(name, "nats", name, [options.binary, "-c", str(directory / "nats.conf")])
         process.facts = {"address": address, "port": PORT}
+        process.ready = lambda address=address: _serves(address, context, is_clustered=len(names) > 1)
         keeper.start(process)
-    context = ask.tls_context(certificates) if certificates else None
-    for name, address in addresses.items():
-        keeper.wait(
-            lambda address=address: ask.get(address, PORT, "/healthz", {}, context=context), f"{name} to be current"
-        )
+    keeper.await_ready(*names)
     if len(names) > 1:
-        keeper.wait(lambda: _has_meta_leader(addresses.values(), context), "a meta leader with all its peers")
+        keeper.wait(lambda: _has_all_peers(addresses.values(), context), "the meta leader to have all its peers")
     return names
 
 
-def _has_meta_leader(addresses, context):
-    """/healthz can succeed earlier, while JetStream still drops requests without a reply."""
-    groups = [ask.get(address, PORT, "/jsz", {}, context=context).get("meta_cluster", {}) for address in addresses]
+def _meta_group(address, context):
+    return ask.get(address, PORT, "/jsz", {}, context=context).get("meta_cluster", {})
+
+
+def _serves(address, context, is_clustered):
+    """/healthz can succeed before a meta leader is elected, while JetStream still drops requests without a reply."""
+    ask.get(address, PORT, "/healthz", {}, context=context)
+    return not is_clustered or _meta_group(address, context).get("leader")
+
+
+def _has_all_peers(addresses, context):
+    groups = [_meta_group(address, context) for address in addresses]
     current = max(sum(peer["current"] for peer in group.get("replicas", [])) for group in groups)
     return all(group.get("leader") for group in groups) and current >= len(groups) - 1

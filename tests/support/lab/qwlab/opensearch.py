@@ -81,7 +81,10 @@ def up(keeper, options):
             name, "opensearch", name, _command(prefix, directory, settings, f"-XX:SharedArchiveFile={prefix}/lab.jsa")
         )
         process.facts = {"address": address, "port": PORT}
+        # Only a node that has joined a cluster manager answers this request.
+        process.ready = lambda address=address: request(address, "GET", "/_cluster/health")
         keeper.start(process)
+    keeper.await_ready(*names)
     for name, address in addresses.items():
         keeper.wait(
             lambda address=address: request(address, "GET", "/_cluster/health")["number_of_nodes"] == len(names),

@@ -23,28 +23,21 @@ def up(keeper, options):
         process = keeper.process(name, "pacemaker", name, [*ALL_OR_NONE, "--uts", _NODE, str(directory)])
         process.family = True
         keeper.start(process)
-        pid = process.shown()["pid"]
-        process.facts = {
-            "address": addresses[name],
-            "inside": [
-                "nsenter",
-                f"--target={pid}",
-                "--net",
-                "--mount",
-                "--uts",
-                f"--pid=/proc/{pid}/ns/pid_for_children",
-            ],
-        }
-    for name in names:
-        command = [*keeper.processes[name].facts["inside"], "crm_resource", "--locate", "--quiet", "--resource", "vip"]
-        keeper.wait(
-            lambda command=command: (
-                subprocess.run(command, capture_output=True, text=True, check=False).stdout.strip() in names
-            ),
-            "vip to run",
-            120,
-        )
+        process.facts = {"address": addresses[name], "inside": _inside(process)}
+        process.ready = lambda process=process: _locate_vip(process) in names
+    keeper.await_ready(*names)
     return names
+
+
+def _inside(process):
+    pid = process.shown()["pid"]
+    return ["nsenter", f"--target={pid}", "--net", "--mount", "--uts", f"--pid=/proc/{pid}/ns/pid_for_children"]
+
+
+def _locate_vip(process):
+    """A node knows where the resource runs only after it has joined the cluster."""
+    command = [*_inside(process), "crm_resource", "--locate", "--quiet", "--resource", "vip"]
+    return subprocess.run(command, capture_output=True, text=True, check=False).stdout.strip()
 
 
 def _corosync(addresses):

@@ -79,8 +79,10 @@ def up(keeper, options):
         return member["state"] == "running" and not member.get("cluster_unlocked")
 
     for name, address in zip(names, addresses, strict=True):
-        keeper.start(_process(keeper, options, name, address))
-        keeper.wait(lambda address=address: has_started(address), f"{name} to run")
+        process = _process(keeper, options, name, address)
+        process.ready = lambda address=address: has_started(address)
+        keeper.start(process)
+        keeper.await_ready(name)
     keeper.wait(
         lambda: (
             sum(replica["state"] == "streaming" for replica in status(addresses[0]).get("replication", []))

@@ -125,8 +125,9 @@ class _Group:
         process.family = True
         process.group = self
         process.facts = {"address": self._address(name), "port": self._port, "data": self.folder(name)}
+        process.ready = lambda: self._ask(name, "select 1") == "1"
         self._keeper.start(process)
-        self._keeper.wait(lambda: self._ask(name, "select 1") == "1", f"{name} to answer")
+        self._keeper.await_ready(name)
 
     def streaming(self, primary):
         return int(self._ask(primary, "select count(*) from pg_stat_replication where state = 'streaming'"))

@@ -24,6 +24,7 @@ class Process:
         self.command = command
         self.log = log
         self.facts = {}
+        self.ready = None  # whether the server serves its clients; it may raise NotReady
         self.paused = False
         self.family = False  # its children leave its process group (PostgreSQL's do), and share its fate all the same
         self._child = None

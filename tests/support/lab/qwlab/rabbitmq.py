@@ -46,6 +46,7 @@ def up(keeper, options):
     for group, count in ((names[:1], 1), (names[1:], len(names))):
         for name in group:
             keeper.start(_process(keeper, options, name, first))
+        keeper.await_ready(*group)
         for name in names[:count]:
             keeper.wait(
                 lambda name=name, count=count: _running(addresses[name]) == count, f"{name} to see {count} nodes", 180
@@ -95,6 +96,7 @@ def _process(keeper, options, name, first):
     process = keeper.process(name, "rabbitmq", name, command)
     process.family = True
     process.facts = {"address": address, "port": PORT}
+    process.ready = lambda: ask.get(address, PORT, "/api/whoami", GUEST)
     return process
 
 

@@ -46,12 +46,12 @@ def up(keeper, options):
             keeper.network.add_host(name)
     for name in servers:
         keeper.start(group.server(name, servers[0]))
+    keeper.await_ready(*servers)
     keeper.wait(lambda: group.replicas_online(servers[0]) == options.replicas, "all replicas to be online")
     # A Sentinel that starts earlier sees the replicas only at its next INFO, 10 s later.
     for name, home in zip(sentinels, homes):
         keeper.start(group.sentinel(name, home, servers[0]))
-    for name, home in zip(sentinels, homes):
-        keeper.wait(lambda home=home: group.sentinel_answers(home), f"{name} to answer")
+    keeper.await_ready(*sentinels)
     for name, home in zip(sentinels, homes):
         keeper.wait(lambda home=home: group.sentinel_knows_all(home), f"{name} to know everybody")
     wanted = group.write_nothing(servers[0])
@@ -78,6 +78,7 @@ class _Group:
         lines += [entry.replace("=", " ", 1) for entry in options.set]
         process = self._process(name, name, lines, [])
         process.facts = self._facts(name, self._port)
+        process.ready = lambda: self.serves(name)
         return process
 
     def sentinel(self, name, home, primary):
@@ -94,7 +95,17 @@ class _Group:
             lines += [f"requirepass {options.sentinel_password}", f"sentinel sentinel-pass {options.sentinel_password}"]
         process = self._process(name, home, lines, ["--sentinel"])
         process.facts = self._facts(home, self._sentinel_port)
+        process.ready = lambda: self.sentinel_answers(home)
         return process
+
+    def serves(self, name):
+        """It has loaded its data, a replica is connected to its primary, and a node that has joined a cluster has all slots served."""
+        with self._connect(name, self._port, self._options.password) as server:
+            info = server.info("default")
+            cluster = server.ask("CLUSTER", "INFO").split() if info.get("cluster_enabled") == "1" else None
+        if cluster and "cluster_state:ok" not in cluster and "cluster_known_nodes:1" not in cluster:
+            return False
+        return info["loading"] == "0" and info.get("master_link_status", "up") == "up"
 
     def replicas_online(self, primary):
         with self._connect(primary, self._port, self._options.password) as server:

@@ -47,6 +47,7 @@ def up(keeper, options):
             lambda address=address: _ready(address, count - options.shards, context, options.password),
             f"{address} to know the whole cluster",
         )
+    keeper.await_ready(*names)
     return names
 
 

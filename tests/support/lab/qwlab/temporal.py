@@ -35,6 +35,7 @@ def up(keeper, options):
     ]
     process = keeper.process(name, "temporal", name, command)
     process.facts = {"address": address, "port": PORT}
+    process.ready = lambda: ask.get(address, PORT, "/api/v1/namespaces/default/task-queues/any", {})
     keeper.start(process)
-    keeper.wait(lambda: ask.get(address, PORT, "/api/v1/namespaces/default/task-queues/any", {}), "Temporal to serve")
+    keeper.await_ready(name)
     return [name]

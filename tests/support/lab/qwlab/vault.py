@@ -37,10 +37,7 @@ def up(keeper, options):
     first, *others = addresses = [keeper.network.add_host(name) for name in names]
     for name, address in zip(names, addresses, strict=True):
         keeper.start(_process(keeper, options, name, address))
-    for address in addresses:
-        keeper.wait(
-            lambda address=address: request(certificates, address, "GET", "seal-status"), f"{address} to listen"
-        )
+    keeper.await_ready(*names)
     secrets = request(certificates, first, "PUT", "init", {"secret_shares": 1, "secret_threshold": 1})
     token, key = secrets["root_token"], secrets["keys"][0]
     request(certificates, first, "PUT", "unseal", {"key": key})
@@ -91,4 +88,5 @@ def _process(keeper, options, name, address):
         name, "vault", name, ["env", f"HOME={directory}", options.binary, "server", f"-config={directory}/vault.json"]
     )
     process.facts = {"address": address, "port": PORT}
+    process.ready = lambda: request(keeper.certificates, address, "GET", "seal-status")
     return process

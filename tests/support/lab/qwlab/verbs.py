@@ -104,6 +104,8 @@ def _start(keeper, options):
         if options.follow:
             postgres.follow(keeper, process, options.follow, options.rebuild)
         keeper.start(process, extra)
+    if not options.no_wait:
+        keeper.await_ready(*options.nodes)
     return {}
 
 

@@ -40,12 +40,17 @@ def up(keeper, options):
             f"server.{number}={address}:2888:3888" + (":observer" if number > options.members else "")
             for number, address in enumerate(addresses.values(), 1)
         ]
+
+    def is_ready(address):
+        # With leaderServes=no, the leader is the one server that does not serve.
+        others = set(addresses.values()) - {address}
+        return _serves(address) or (options.leader_serves_no and all(map(_serves, others)))
+
     for number, name in enumerate(names, 1):
-        keeper.start(_process(keeper, options, name, number, servers))
-    hides = options.leader_serves_no
-    keeper.wait(
-        lambda: sum(_serves(address) for address in addresses.values()) >= len(names) - hides, "ZooKeeper to serve"
-    )
+        process = _process(keeper, options, name, number, servers)
+        process.ready = lambda name=name: is_ready(addresses[name])
+        keeper.start(process)
+    keeper.await_ready(*names)
     return names
 
 

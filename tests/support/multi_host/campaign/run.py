@@ -69,7 +69,9 @@ class Run(Machines):
         if verb in ("up", "down"):
             return super().lab(verb, *words)
         # On a busy machine, a process for each step would stretch the start of a fault over several seconds.
-        result = cli.call(["--dir", str(self.directory / "lab"), verb, *words])
+        # The plan decides when the next fault begins, so neither the barrier nor a server's start may delay it.
+        options = ["--no-wait"] if verb == "start" else []
+        result = cli.call(["--dir", str(self.directory / "lab"), verb, *words, *options])
         for periods in (periods for host, periods in self._daemons.items() if f"quorumwatch-{host}" in words):
             if verb in _BEGINS:
                 periods[_BEGINS[verb]].append([time.time(), None])

@@ -86,7 +86,9 @@ class Installation(Machines):
     def lab(self, verb, *words):
         if verb in ("host", "up", "down"):
             return super().lab(verb, *words)
-        return cli.call(["--dir", str(self.directory / "lab"), verb, *words])
+        # The command under test must judge servers that are still starting, and faults that no probe has seen yet.
+        options = ["--no-wait"] if verb == "start" else []
+        return cli.call(["--dir", str(self.directory / "lab"), verb, *words, *options])
 
     def _install(self, plan):
         cluster = SYSTEMS[plan.system]()

@@ -147,7 +147,7 @@ class Mariadb(_Mysql):
         mysql.follow(self.address(other), self.address(new), self.is_mariadb)
         self.fleet.await_checks()
         self.start_member(old)
-        wait(lambda: self.sql(old, "SELECT @@read_only") == "0", "the old primary")
+        self.assertEqual(self.sql(old, "SELECT @@read_only"), "0")
         yield
         self.assertEqual(self.gtids(old), before, "the old primary was written to")
 
@@ -161,8 +161,8 @@ class GroupReplication(_Mysql):
     setup, up, is_mariadb, split_brain = "a single-primary group of 3", Mysql.up + " --group", False, False
     setup_blocks, spent_by = Mysql.setup_blocks, ("old_leader",)
 
-    def start_member(self, name):
-        self.lab("start", name, "--flag=--read-only")
+    def start_member(self, name, *options):
+        self.lab("start", name, *options, "--flag=--read-only")
         join = "START GROUP_REPLICATION USER = 'lab', PASSWORD = 'lab'; SELECT 1"
         wait(lambda: self.sql(name, join), "the member to join", pause=2)
 

@@ -147,7 +147,6 @@ class Postgres(_Postgres):
         self.configure(other, f"SET primary_conninfo = 'host={self.address(self.primary)} user=postgres'")
         self.fleet.await_checks()
         self.start_member(old)
-        wait(lambda: self.sql(old, "SELECT 1"), "the old primary")
         yield
         self.assertEqual(self.sql(old, NEXT_TRANSACTION), before, "the old primary was written to")
 

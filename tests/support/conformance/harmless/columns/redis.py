@@ -151,7 +151,7 @@ class Redis(_Redis, redis.Redis):
         wait(self.accepts_write, "a new primary")
         self.fleet.await_checks()
         self.start_member(old)
-        wait(lambda: self.command(old, "ROLE")[0] == "master", "the old primary")
+        self.assertEqual(self.command(old, "ROLE")[0], "master")
         yield
         self.assertEqual(self.command(old, "ROLE")[0], "master")
         self.assertNotIn("cmdstat_set", self.info(old, "commandstats"))
