@@ -17,6 +17,7 @@ import unittest
 import urllib.request
 
 from support import labs
+from support.daemon import Daemon
 from support.paths import DAEMON
 from support.waiting import eventually, until
 
@@ -76,6 +77,7 @@ class Members(unittest.TestCase):
         self.log = pathlib.Path(log).read_text
         self.page_at = self.until(lambda: (re.search(r"listening address=(\S+)", self.log()) or [None, None])[1], 10,
                                   "the daemon does not listen")
+        Daemon(*self.page_at.split(":"), process=daemon)  # The lab's barrier now waits for it.
 
     def get(self, path):
         with urllib.request.urlopen(f"http://{self.page_at}{path}", timeout=5) as reply:

@@ -18,6 +18,7 @@ import unittest
 import urllib.request
 
 from support import labs
+from support.daemon import Daemon
 from support.paths import BUILD, DAEMON
 from support.waiting import until
 
@@ -69,7 +70,8 @@ class Report(unittest.TestCase):
                 seen += log.read()
                 return re.search(r"listening.*?address=\"?([0-9.]+:[0-9]+)", seen)
 
-            self.url = "http://" + self.until(listens, 20, "listening").group(1)
+            self.api = Daemon(*self.until(listens, 20, "listening").group(1).split(":"), process=daemon)
+            self.url = self.api.url
         return daemon
 
     def events(self):
@@ -147,12 +149,12 @@ class Report(unittest.TestCase):
         daemon = self.start()
         replica = self.address["redis-3"]
         self.until(lambda: self.event("happened", "started", 0), 20, "started")
-        time.sleep(3 * INTERVAL)
+        self.api.rounds(2)
         self.assertFalse([event for event in self.events() if event["kind"] != "daemon"], "all is well")
 
         # A replica that stands still, and goes on.
-        stopped = time.time()
         self.lab("stop", "redis-3")
+        stopped = time.time()
         silent = self.until(lambda: self.event("began", "member_silent", stopped, replica), 15, "silent")
         self.lab("cont", "redis-3")
         going_on = time.time()
@@ -171,9 +173,8 @@ class Report(unittest.TestCase):
         daemon = self.start()
         self.until(lambda: len([e for e in self.events() if e["what"] == "started"]) == 2, 20, "started again")
 
-        time.sleep(2 * INTERVAL)
-        killed = time.time()
         self.lab("kill", "redis-1")
+        killed = time.time()
         gone = self.until(lambda: self.event("began", "member_silent", killed, self.address["redis-1"]), 15, "primary is gone")
         election = self.until(lambda: self.event("happened", "unplanned", killed), 60, "fail-over")
         self.assertLess(abs(seconds(gone["at"]) - killed), WITHIN)

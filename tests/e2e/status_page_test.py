@@ -19,6 +19,7 @@ import urllib.parse
 import urllib.request
 
 from support import browser
+from support.daemon import Daemon
 from support.labs import lab
 from support.paths import BUILD
 from support.waiting import until
@@ -54,6 +55,7 @@ def main():
         daemon, url = start_daemon(folder, shown)
         until(lambda: daemon.poll() is not None or answers(url + "/-/ready"), 20, "the daemon to be ready")
         assert daemon.poll() is None, "the daemon has ended"
+        Daemon(*url.removeprefix("http://").split(":"), process=daemon)  # The lab's barrier now waits for it.
         until(lambda: len(get(url + "/api/v1/targets")["targets"]) == 4, 20, "the first rounds")
         until(lambda: get(url + "/api/v1/alerts")["data"]["alerts"], 20, "an alert")
         shows_what_the_api_says(url)

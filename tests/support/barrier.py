@@ -4,6 +4,7 @@ import contextlib
 import contextvars
 import json
 import time
+import urllib.parse
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -27,7 +28,7 @@ def wait(folder: str) -> None:
         return
     since, addresses = time.time(), _reachable_addresses(folder)
     for daemon in list(_daemons.values()):
-        if daemon.runs_at(addresses):
+        if _takes_part(daemon, addresses):
             _await_round(daemon, since)
 
 
@@ -51,6 +52,13 @@ def _reachable_addresses(folder: str) -> set[str]:
     cut_off = {host["address"] for host in hosts if WATCHERS in host["cut_from"]}
     frozen = {node["address"] for node in nodes if (node["system"], node["state"]) == ("program", "stopped")}
     return {host["address"] for host in hosts} - cut_off - frozen
+
+
+def _takes_part(daemon, addresses: set[str]) -> bool:
+    """A child of the test can reach every lab, so it takes part until it exits or is frozen."""
+    if not daemon.process:
+        return urllib.parse.urlsplit(daemon.url).hostname in addresses
+    return daemon.process.poll() is None and ") T " not in Path(f"/proc/{daemon.process.pid}/stat").read_text()
 
 
 def _await_round(daemon, since: float) -> None:

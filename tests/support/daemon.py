@@ -36,14 +36,11 @@ def _facts_of(alert):
 class Daemon:
     """The HTTP API of a daemon that is running. Queries leave out the prefix, as in `q_leaders`, and so do the names of alerts."""
 
-    def __init__(self, address, port=10979):
-        self.url = f"http://{address}:{port}"
+    def __init__(self, address, port=10979, process=None):
+        """Pass the `process` of a daemon that runs outside the lab, so that the lab's barrier waits for it."""
+        self.url, self.process = f"http://{address}:{port}", process
         until(lambda: self.get("/-/ready"), PATIENCE, "the daemon to be ready", ignoring=OSError)
         barrier.register(self)
-
-    def runs_at(self, addresses):
-        """Whether the barrier of a lab with these reachable addresses waits for this daemon."""
-        return urllib.parse.urlsplit(self.url).hostname in addresses
 
     def get(self, path, timeout=30, method="GET"):
         with urllib.request.urlopen(urllib.request.Request(self.url + path, method=method), timeout=timeout) as reply:
@@ -252,7 +249,3 @@ class LocalDaemon(Daemon, Program):
 
         self.url = "http://" + until(listening, 60, lambda: "the daemon to listen:\n" + output()[-2000:], pause=0.02)[1]
         barrier.register(self)
-
-    def runs_at(self, addresses):
-        """It can reach every lab, so it takes part in all barriers until it exits or is frozen."""
-        return self.process.poll() is None and ") T " not in Path(f"/proc/{self.pid}/stat").read_text(encoding="utf-8")
