@@ -287,7 +287,13 @@ FAULTS = {
     "crash-loop": _light(
         _kill_primary,
         120,
-        later=_cycle(_kill_primary, lambda estate: estate.lab("start", "--no-wait", "postgres-1"), lasts=3, period=30, seconds=120),
+        later=_cycle(
+            _kill_primary,
+            lambda estate: estate.lab("start", "--no-wait", "postgres-1"),
+            lasts=3,
+            period=30,
+            seconds=120,
+        ),
         both=["MemberRestarting orders"],
         never=_ISOLATED + _HOST_DOWN,
     ),
