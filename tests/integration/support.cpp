@@ -81,6 +81,15 @@ Round WatchedTarget::until(const std::function<bool(const Round&)>& wanted, Nano
   }
 }
 
+std::pair<Round, std::int64_t> WatchedTarget::until_unchanged(const std::function<std::int64_t()>& read) {
+  std::int64_t latest = read();
+  Round found = until([&](const Round&) {
+    const std::int64_t earlier = std::exchange(latest, read());
+    return earlier == latest;
+  });
+  return {std::move(found), latest};
+}
+
 Task<void> WatchedTarget::measure(std::optional<Round>& into) {
   const bool waited = co_await async::sleep_until(due_);
   EXPECT_TRUE(waited);

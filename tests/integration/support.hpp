@@ -1,11 +1,13 @@
 #pragma once
 #include <boost/asio/io_context.hpp>
+#include <cstdint>
 #include <filesystem>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "probes/target.hpp"
 #include "tests/integration/alerts.hpp"
@@ -46,6 +48,9 @@ class WatchedTarget {
   Round round();
   /// The first round that is as wanted, or the last one within the limit, which fails the test.
   Round until(const std::function<bool(const Round&)>& wanted, Nanoseconds limit = patience());
+  /// For a value that also changes by itself: waits for a round before and after which `read` returns the
+  /// same value, and returns that round and the value.
+  std::pair<Round, std::int64_t> until_unchanged(const std::function<std::int64_t()>& read);
   /// For the rounds from now on: a short one while a server is frozen.
   void set_timeout(Nanoseconds timeout) { pace_.timeout = timeout; }
   /// Whom the shipped rules have paged so far.

@@ -230,9 +230,8 @@ void darkens_only_its_share(lab::Lab& lab, const std::string& fail, const std::s
   ASSERT_TRUE(lab.run({fail, victim}));
   watched.set_timeout(4s);
   // Before and after the controller fences it.
-  for (int i = 0, fenced = 0; fenced < 2 && !::testing::Test::HasFailure(); ++i) {
-    ASSERT_LT(i, 100) << "the controller did not fence the broker";
-    const Round dark = watched.round();
+  int fenced = 0;
+  watched.until([&](const Round& dark) {
     EXPECT_TRUE(dark.success);
     fenced += value(dark, "quorumwatch_kafka_partitions_leaderless") > 0 ? 1 : 0;
     const auto ends = ends_in(dark);
@@ -242,7 +241,8 @@ void darkens_only_its_share(lab::Lab& lab, const std::string& fail, const std::s
     EXPECT_EQ(std::ranges::count(dark.facts->unanswered, member, &Unanswered::member), 1);
     EXPECT_EQ(value(dark, "quorumwatch_kafka_broker_up", "member", member), 0);
     EXPECT_EQ(value(dark, "quorumwatch_kafka_broker_up"), 2);
-  }
+    return fenced == 2 || ::testing::Test::HasFailure();
+  });
   expect_alert(watched, "QuorumwatchPartitionsLeaderless");
   ASSERT_TRUE(lab.run({recover, victim}));
   watched.set_timeout(kLongTimeout);

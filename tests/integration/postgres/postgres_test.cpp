@@ -199,16 +199,9 @@ TEST(Postgres, LagIsTheTruthWhenIdleWhenLoadedAndWhenReplayIsPaused) {
     EXPECT_EQ(link_up(round, standby), 1) << "what is paused is the replay";
   }
   // The primary writes a little on its own, so the truth is taken before and after.
-  bool compared = false;
-  for (int i = 0; i < 50 && !compared; ++i) {
-    const auto truth = behind(primary, standby);
-    const Round round = watched.round();
-    if (truth != behind(primary, standby)) continue;
-    EXPECT_EQ(lag_bytes(round, standby), static_cast<double>(truth));
-    EXPECT_GT(truth, 50'000);
-    compared = true;
-  }
-  EXPECT_TRUE(compared);
+  const auto [paused, truth] = watched.until_unchanged([&] { return behind(primary, standby); });
+  EXPECT_EQ(lag_bytes(paused, standby), static_cast<double>(truth));
+  EXPECT_GT(truth, 50'000);
   EXPECT_EQ(sql(standby, "select pg_wal_replay_resume()"), "");
   const Round caught_up = watched.until(is_healthy);
   EXPECT_LT(lag_seconds(caught_up, standby).value_or(99), 0.5);
@@ -342,16 +335,9 @@ TEST(Postgres, ProvesTheSplitBrainOfASecondPrimaryAndMeasuresWhatIsLost) {
   const auto lost = [&] {
     return number(old, fmt::format("select pg_wal_lsn_diff(pg_current_wal_lsn(), '{}')", fork));
   };
-  bool compared = false;
-  for (int i = 0; i < 50 && !compared; ++i) {
-    const auto truth = lost();
-    const Round round = watched.round();
-    if (truth != lost()) continue;
-    EXPECT_EQ(value(round, "quorumwatch_split_brain_diverged_bytes"), static_cast<double>(truth));
-    EXPECT_GT(truth, 50'000);
-    compared = true;
-  }
-  EXPECT_TRUE(compared);
+  const auto [steady, truth] = watched.until_unchanged(lost);
+  EXPECT_EQ(value(steady, "quorumwatch_split_brain_diverged_bytes"), static_cast<double>(truth));
+  EXPECT_GT(truth, 50'000);
   expect_alert(watched, "QuorumwatchDivergedWrites");
 
   ASSERT_TRUE(lab.kill("postgres-1"));
@@ -557,15 +543,17 @@ TEST(Postgres, AStandbyClusterByItselfMissesNoLeader) {
   // As an operator for Kubernetes writes it: the name is a service's.
   set(first, fmt::format("primary_conninfo = 'host=orders-rw hostaddr={} user=postgres'", primary.address));
   set(second, fmt::format("primary_conninfo = 'host={} user=postgres'", first.address));
-  const auto streams = [](const lab::Node& node) {
-    return sql(node, "select count(*) from pg_stat_wal_receiver where status = 'streaming'") == "1";
+  // Until it has applied the new setting, a standby still streams from its previous sender.
+  const auto streams_from = [](const lab::Node& node, std::string_view sender) {
+    return sql(node, "select sender_host from pg_stat_wal_receiver where status = 'streaming'") == sender;
   };
   WatchedTarget watched(
       kPostgres, fmt::format("members: ['{}', '{}'], username: monitor", first.endpoint(), second.endpoint()),
       kPace);
-  const Round round = watched.until([&](const Round& now) {
-    return streams(first) && streams(second) && value(now, "quorumwatch_leader_absent_seconds") == 0;
-  });
+  watched.until(
+      [&](const Round&) { return streams_from(first, "orders-rw") && streams_from(second, first.address); });
+  const Round round =
+      watched.until([](const Round& now) { return value(now, "quorumwatch_leader_absent_seconds") == 0; });
   EXPECT_EQ(value(round, "quorumwatch_leader_views"), 1);
   EXPECT_FALSE(value(round, "quorumwatch_leaders")) << "who leads cannot be asked";
   expect_quiet(watched);

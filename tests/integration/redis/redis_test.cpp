@@ -307,7 +307,7 @@ TEST(Redis, CountsOneElectionThoughTheSentinelsHadOthersMeanwhile) {
     others += cli(sentinel, "sentinel failover other").starts_with("OK") ? 1 : 0;
     return others == 2;
   });
-  cli(sentinel, "sentinel failover mymaster");
+  watched.until([&](const Round&) { return cli(sentinel, "sentinel failover mymaster") == "OK\n"; });
   const Round after =
       watched.until([&](const Round& round) { return elections(round) > before && is_healthy(round); });
   EXPECT_EQ(elections(after), before + 1);
@@ -352,19 +352,15 @@ TEST(Redis, ProvesTheSplitBrainOfAnIsolatedPrimaryAndMeasuresWhatIsLost) {
   const auto lost = [&] {
     return shown(old, "master_repl_offset") - (shown(*fresh, "second_repl_offset") - 1);
   };
-  bool compared = false;
-  for (int i = 0; i < 100 && !compared; ++i) {
-    const auto earlier = lost();
-    const Round round = watched.round();
-    if (earlier != lost()) continue;
-    EXPECT_EQ(value(round, "quorumwatch_split_brain_diverged_bytes"), static_cast<double>(earlier));
-    EXPECT_GT(earlier, 0);
-    compared = true;
-  }
-  EXPECT_TRUE(compared);
+  const auto [steady, truth] = watched.until_unchanged(lost);
+  EXPECT_EQ(value(steady, "quorumwatch_split_brain_diverged_bytes"), static_cast<double>(truth));
+  EXPECT_GT(truth, 0);
   expect_alert(watched, "QuorumwatchDivergedWrites");
-  const Round cut = watched.round();
-  EXPECT_EQ(of_member(cut, "quorumwatch_sentinel_quorum_reachable", lab.node("sentinel-1").endpoint()), 0);
+  // The isolated Sentinel notices the loss of its peers by its own timer.
+  const std::string isolated = lab.node("sentinel-1").endpoint();
+  const Round cut = watched.until([&](const Round& round) {
+    return of_member(round, "quorumwatch_sentinel_quorum_reachable", isolated) == 0;
+  });
   EXPECT_EQ(of_member(cut, "quorumwatch_sentinel_quorum_reachable", lab.node("sentinel-2").endpoint()), 1);
   // The Sentinel of the new side lists the old master as a replica.
   Watched through_sentinel(fmt::format("sentinels: ['{}']", lab.node("sentinel-2").endpoint()));
