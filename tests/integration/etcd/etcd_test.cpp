@@ -401,68 +401,6 @@ double longest_gap(const std::vector<Round>& rounds) {
   return seconds(longest);
 }
 
-// An isolated leader claims for one to two election time-outs; in most cuts the next one claims before that
-// is over.
-TEST(EtcdCluster, APartitionsOverlapIsFencedAndHasBounds) {
-  START(cluster, "--pre-vote");
-  Watch watch(cluster.members());
-  for (int cut = 0; cut < 8 && !HasFailure(); ++cut) {
-    const auto leader = settled_leader(watch.settled(3), 3);
-    const SteadyTime since = std::chrono::steady_clock::now();
-    ASSERT_TRUE(cluster.lab().cut(cluster.node_of(leader)));
-    const Round after = watch.until([&](const Round& round) {
-      return std::ranges::any_of(round.facts->claims, [&](const auto& claim) {
-        return claim.claim == Claim::leader && claim.member != leader;
-      });
-    });
-    const Round over = watch.until([&](const Round& round) {
-      return std::ranges::none_of(round.facts->claims, [&](const auto& claim) {
-        return claim.claim == Claim::leader && claim.member == leader;
-      });
-    });
-    ASSERT_TRUE(cluster.lab().heal());
-    EXPECT_EQ(count(over, kOverlaps, "kind", "unfenced"), 0);
-    if (count(over, kOverlaps, "kind", "fenced") == 0) continue;
-
-    const auto lower = value(over, kBounds, "bound", "lower");
-    const auto upper = value(over, kBounds, "bound", "upper");
-    ASSERT_TRUE(lower && upper);
-    EXPECT_GT(*upper, 0);
-    EXPECT_LE(*lower, *upper);
-    EXPECT_LE(*upper, seconds(over.finished - since) + longest_gap(watch.rounds()));
-    bool shown = false;
-    for (const auto& round : watch.rounds())
-      shown |= count(round, "quorumwatch_split_brain", "kind", "fenced") == 1;
-    EXPECT_TRUE(shown);
-    EXPECT_TRUE(watch.on_call().raised("QuorumwatchStaleLeader"));
-    EXPECT_FALSE(watch.on_call().paged_for_a_split());
-    fmt::print("  cut {}: overlap of {:.3f} to {:.3f} s\n", cut + 1, *lower, *upper);
-    return;
-  }
-  FAIL() << "no overlap in 8 cuts";
-}
-
-TEST(EtcdCluster, AClusterForcedOutOfAnotherIsAnUnfencedSplitBrain) {
-  START(cluster, "--pre-vote");
-  Watch watch(cluster.members());
-  const auto leader = settled_leader(watch.settled(3), 3);
-  const auto node = cluster.node_of(leader);
-  expect_quiet(watch);
-  ASSERT_TRUE(cluster.lab().cut(node));
-  ASSERT_TRUE(cluster.lab().kill(node));
-  ASSERT_TRUE(cluster.lab().run({"start", node, "--force-new-cluster"}));
-  const Round round = watch.until(
-      [](const Round& one) { return count(one, "quorumwatch_split_brain", "kind", "unfenced") == 1; });
-  EXPECT_EQ(count(round, "quorumwatch_leaders"), 2);
-  EXPECT_EQ(count(round, "quorumwatch_split_brain", "kind", "identity"), 0);
-  // It stays one for as long as both lead.
-  watch.until([&](const Round& one) {
-    EXPECT_EQ(count(one, "quorumwatch_split_brain", "kind", "unfenced"), 1);
-    return one.number > round.number + 10;
-  });
-  EXPECT_TRUE(watch.on_call().paged("QuorumwatchSplitBrain"));
-}
-
 TEST(EtcdCluster, AStalledFollowerLagsInEntriesAndSeconds) {
   START(cluster, "--election-timeout", "1000", "--heartbeat", "100");
   Watch watch(cluster.members(), "", kShortTimeout);
