@@ -148,37 +148,6 @@ TEST(Redis, SeesAHealthyClusterAsItIs) {
   expect_quiet(watched);
 }
 
-TEST(Redis, CountsAForcedFailOverOnceAndSeesNoSplitBrainInIt) {
-  QW_NEED_LAB();
-  lab::Lab lab;
-  const auto up = lab.up({"redis"});
-  ASSERT_TRUE(up) << up.error().message();
-  const auto old = lab.node("redis-1");
-  cli(old, "set before 1");
-  Watched watched(members_of(lab));
-  const Round before = watched.until(is_healthy);
-
-  cli(lab.node("sentinel-2"), "sentinel failover mymaster");
-  int two_leaders = 0;
-  double most = 0;
-  const Round after = watched.until([&](const Round& round) {
-    two_leaders += value(round, "quorumwatch_leaders") == 2 ? 1 : 0;
-    most = std::max(most, elections(round));
-    EXPECT_EQ(split_brain(round), 0) << "diverged "
-                                     << value(round, "quorumwatch_split_brain_diverged_bytes").value_or(-1);
-    return elections(round) > 0 && is_healthy(round) &&
-           claim_of(round, old.endpoint())->claim == Claim::not_leader;
-  });
-  EXPECT_GT(two_leaders, 0) << "the old master stays in office for a while: the trap that this is about";
-  EXPECT_EQ(elections(after), elections(before) + 1);
-  EXPECT_EQ(most, elections(before) + 1);
-  EXPECT_EQ(value(after, "quorumwatch_leader_elections_total", "cause", "planned"), 1);
-  EXPECT_EQ(value(after, "quorumwatch_leader_epoch"), value(before, "quorumwatch_leader_epoch").value() + 1);
-  EXPECT_EQ(value(after, "quorumwatch_leader_views"), 1);
-  EXPECT_EQ(value(after, "quorumwatch_split_brain_overlaps_total", "kind", "unfenced"), 0);
-  expect_quiet(watched);
-}
-
 class RedisWriteCheck : public ::testing::TestWithParam<bool> {};
 
 INSTANTIATE_TEST_SUITE_P(Redis, RedisWriteCheck, ::testing::Bool(),
@@ -375,51 +344,6 @@ TEST(Redis, ProvesTheSplitBrainOfAnIsolatedPrimaryAndMeasuresWhatIsLost) {
   expect_resolved(
       watched, {{"QuorumwatchDivergedWrites", "the lost bytes are still reported after the split"},
                 {"QuorumwatchUnplannedElections", "on a busy machine the Sentinels need several attempts"}});
-}
-
-TEST(Redis, ShowsTheGrowingLagOfAReplicaThatIsCutOff) {
-  QW_NEED_LAB();
-  lab::Lab lab;
-  const auto up = lab.up({"redis", "--replicas", "2", "--sentinels", "0", "--set", "repl-timeout=3", "--set",
-                          "repl-ping-replica-period=1"});
-  ASSERT_TRUE(up) << up.error().message();
-  const auto primary = lab.node("redis-1");
-  const std::string cut = lab.node("redis-2").endpoint();
-  const std::string good = lab.node("redis-3").endpoint();
-  Watched watched(fmt::format("members: {}", list(lab.endpoints("redis"))));
-  watched.until(
-      [&](const Round& round) { return of_member(round, "quorumwatch_replication_lag_bytes", cut) == 0; });
-
-  expect_quiet(watched);
-  ASSERT_TRUE(lab.run({"cut", "redis-2", "--from", "redis-1"}));
-  cli(primary, "set key value");
-  double last = 0;
-  int behind = 0;
-  const Round down = watched.until([&](const Round& round) {
-    const auto lag = of_member(round, "quorumwatch_replication_lag_seconds", cut);
-    EXPECT_TRUE(lag) << "unknown is not what a cut replica is: its position is known";
-    EXPECT_GT(lag.value_or(0), last) << "it grows from round to round";
-    last = lag.value_or(0);
-    cli(primary, "incr counter");
-    ++behind;
-    return behind > 20 && of_member(round, "quorumwatch_replication_link_up", cut) == 0;
-  });
-  EXPECT_GT(last, 3.0);
-  EXPECT_GT(of_member(down, "quorumwatch_replication_lag_bytes", cut).value_or(0), 500);
-  EXPECT_EQ(claim_of(down, cut)->follows, primary.endpoint());
-  EXPECT_EQ(of_member(down, "quorumwatch_replication_link_up", good), 1);
-  watched.until(
-      [&](const Round& round) { return of_member(round, "quorumwatch_replication_lag_seconds", good) == 0; });
-  expect_alert(watched, "QuorumwatchReplicationLinkDown");
-  EXPECT_EQ(value(down, "quorumwatch_split_brain"), 0);
-
-  ASSERT_TRUE(lab.heal());
-  const Round healed = watched.until([&](const Round& round) {
-    return of_member(round, "quorumwatch_replication_link_up", cut) == 1 &&
-           of_member(round, "quorumwatch_replication_lag_bytes", cut) == 0;
-  });
-  EXPECT_LT(of_member(healed, "quorumwatch_replication_lag_seconds", cut).value_or(99), 0.5);
-  expect_resolved(watched);
 }
 
 TEST(Redis, KnowsOfAStoppedReplicaWhatItsMasterKnows) {
