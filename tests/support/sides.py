@@ -12,9 +12,6 @@ class Sides(drills.Drill):
         self.watch([primary, replica], **keys)
         self.daemon.rounds(3)
 
-    def for_rounds(self, count: int, action: Callable[[], object]) -> None:
-        self.daemon.rounds(count, action)
-
     def expect_lag(self, location: str, write: Callable[[], object]) -> None:
         """Writes until the daemon has located the replica's lag."""
         located = f'q_replication_lag_location{{part="{location}"}}'

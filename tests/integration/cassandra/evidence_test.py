@@ -1,6 +1,7 @@
 #!/usr/bin/env tests/python
 """What Cassandra shows without the write check. These tests have recordings in tests/replay/evidence."""
 
+from support import barrier
 from support.default_daemons import DefaultDaemons, clients, deep
 from support.lab.qwlab import ask, cassandra
 from support.waiting import PATIENCE, until
@@ -38,7 +39,8 @@ class Evidence(DefaultDaemons):
 
         daemon = self.start_daemon("wiped", "cassandra", [address], **login)
         self.lab("kill", name)
-        self.lab("start", name)
+        with barrier.same_step():
+            self.lab("start", name)
         daemon.expect_values("q_member_restarts_total", 1)
         daemon.rounds(2)
         self.assertEqual(daemon.values("q_cluster_reset"), [])

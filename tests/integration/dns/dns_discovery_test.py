@@ -1,6 +1,7 @@
 #!/usr/bin/env tests/python
 """The members of an etcd target follow the SRV records of a real DNS server."""
 
+from support import barrier
 from support.watching import Watching, main
 
 SERVICE = "_etcd-client._tcp.etcd.example"
@@ -20,7 +21,8 @@ class DnsDiscovery(Watching):
     def change_records(self, addresses):
         self.write_records(addresses)
         self.lab("kill", "dns")
-        self.lab("start", "dns")
+        with barrier.same_step():
+            self.lab("start", "dns")
 
     def test_members_follow_srv_records_and_are_kept_when_the_name_is_missing(self):
         members = dict(enumerate(self.servers("etcd")))

@@ -79,7 +79,6 @@ class Search(Watching):
             settle()
             os.kill(self.lab("show")["nodes"][name]["pid"], signal.SIGTERM)
             until(lambda name=name: self.lab("show")["nodes"][name]["state"] == "dead", PATIENCE, f"{name} to stop")
-            daemon.rounds(2)
             self.lab("start", name)
         settle()
         daemon.expect_quiet()

@@ -69,7 +69,6 @@ class MongoCluster(Watching):
         shutil.rmtree(data)
         data.mkdir()
         self.lab("start", name)
-        eventually(lambda: mongodb.hello(address), "the empty server")
 
     def expect_elections(self, daemon, planned, unplanned):
         for cause, count in (("planned", planned), ("unplanned", unplanned), ("unknown", 0)):

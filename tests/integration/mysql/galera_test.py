@@ -44,7 +44,6 @@ class Galera(MysqlCluster):
         daemon.expect_quiet()
         sql(second, "SET GLOBAL wsrep_desync = OFF; SHUTDOWN")
         until(lambda: self.lab("show")["nodes"]["galera-2"]["state"] == "dead", PATIENCE, "the shutdown")
-        # Otherwise the round from before the shutdown would pass for the node's return, and the cut would hit its state transfer.
         daemon.expect_values("q_member_up", 0, 1, 1)
         self.lab("start", "galera-2")
         daemon.expect_values("q_mysql_group_size and q_member_serving == 1", 3, 3, 3)

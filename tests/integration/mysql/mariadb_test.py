@@ -142,7 +142,6 @@ class Mariadb(MysqlCluster):
         daemon.expect_text("timed out while connecting")
         daemon.expect_alert("MemberUnanswered")
         for verb, writable in (("stop", []), ("cont", [1])):
-            daemon.rounds(2)
             self.lab(verb, "mysql-1")
             daemon.expect_values("q_mysql_writable", *writable)
 

@@ -22,11 +22,11 @@ class MariaDB(sides.Sides):
         self.watch_pair(old, new, username="lab", password_file="password")
         self.daemon.expect_values("q_replication_lag_entries", 0)
         sql(new, "STOP REPLICA; RESET REPLICA ALL; SET GLOBAL read_only = OFF")
-        self.for_rounds(4, lambda: write(new))
+        self.daemon.rounds(4, lambda: write(new))
         self.expect_kept(new)
 
         write(old)
-        self.for_rounds(13, lambda: write(new))
+        self.daemon.rounds(13, lambda: write(new))
         self.assert_no_side_is_kept()
         self.expect_advice("you must choose", "at least 1 transaction")
 

@@ -9,7 +9,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from support import drills, watching
+from support import barrier, drills, watching
 from support.lab.qwlab import conda
 from support.waiting import PATIENCE, until
 
@@ -175,7 +175,8 @@ class Manual(PostgresDrill):
         self.open_shop(servers, "forks", {"system": "etcd", "name": "control", "members": voters})
         application = self.application(primary)
         self.lab("cut", primary)
-        self.lab("cut", voters[0])
+        with barrier.same_step():
+            self.lab("cut", voters[0])
         self.first_step("HostPartitioned", "routes of db-1. Leave it in service")
         self.lab("heal")
         application.stop()

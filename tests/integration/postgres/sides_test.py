@@ -40,10 +40,10 @@ class Postgres(sides.Sides):
         old, new = self.start(username="forks")
         self.wait_for_replay(old, new)
         sql(new, "select pg_promote()")
-        self.for_rounds(3, lambda: write(new))
+        self.daemon.rounds(3, lambda: write(new))
         self.expect_kept(new)
 
-        self.for_rounds(12, lambda: write(old))
+        self.daemon.rounds(12, lambda: write(old))
         self.assert_no_side_is_kept()
         self.expect_advice("you must choose", "is idle after writes", "B of log")
 
@@ -63,16 +63,16 @@ class Postgres(sides.Sides):
         old, new = self.start(username="forks", failover_time="30s")
         self.wait_for_replay(old, new)
         sql(new, "select pg_promote()")
-        self.for_rounds(3, lambda: write(new))
+        self.daemon.rounds(3, lambda: write(new))
         self.expect_advice("you must choose", "has had no writes", "may demote")
 
     def test_planned_switchover_is_no_split_brain(self):
         old, new = self.start(username="monitor")
         make_read_only(old)
-        self.for_rounds(5, lambda: write(old))
+        self.daemon.rounds(5, lambda: write(old))
         self.wait_for_replay(old, new)
         sql(new, "select pg_promote()")
-        self.for_rounds(5, lambda: (write(new), sql(old, "select * from orders", "checkpoint")))
+        self.daemon.rounds(5, lambda: (write(new), sql(old, "select * from orders", "checkpoint")))
         self.daemon.expect_alert("ReplicationLinkDown", "has no replication source")
         self.assertEqual(self.daemon.values("q_split_brain_overlaps_total"), [0, 0])
 

@@ -9,7 +9,7 @@ import re
 import subprocess
 import unittest
 
-from support import drills, watching
+from support import barrier, drills, watching
 from support.lab.qwlab import ask
 from support.paths import DAEMON
 from support.waiting import PATIENCE, until
@@ -140,7 +140,8 @@ class Manual(RedisDrill):
         redis(new, "SAVE")
         for server, role in ((new, "master"), (old, "slave")):
             self.lab("kill", server)
-            self.start_server(server)
+            with barrier.same_step():
+                self.start_server(server)
             self.assertEqual(redis(server, "ROLE")[0], role)
             self.assertEqual(redis(server, "CONFIG", "GET", "min-replicas-to-write")[1], "0")
 

@@ -5,9 +5,9 @@ import contextlib
 import socket
 from pathlib import Path
 
+from support import barrier
 from support.default_daemons import ROUNDS_UNTIL_A_PAGE, DefaultDaemons, clients, deep
 from support.lab.qwlab import ask
-from support.waiting import PATIENCE, until
 from support.watching import main
 
 
@@ -73,19 +73,19 @@ class Evidence(DefaultDaemons):
 
         daemon = self.start_daemon("empty", "redis", addresses)
         command(first, "SAVE")
-        self.restart(names[first], first)
+        self.restart(names[first])
         daemon.rounds(6)
         self.assertEqual((command(first, "DBSIZE"), daemon.values("q_cluster_reset")), (100, []))
         Path(self.path("lab/data"), names[first], "dump.rdb").unlink()
-        self.restart(names[first], first)
+        self.restart(names[first])
         self.await_page(daemon, "ClusterReset", "")
         daemon.expect_values('q_cluster_reset{scope="0-5460"}', 1)
 
-    def restart(self, name, address):
+    def restart(self, name):
         """Within the node timeout, so that the node stays a master."""
         self.lab("kill", name)
-        self.lab("start", name)
-        until(lambda: "cluster_state:ok" in command(address, "CLUSTER", "INFO"), PATIENCE, name, ignoring=ask.NotReady)
+        with barrier.same_step():
+            self.lab("start", name)
 
 
 if __name__ == "__main__":

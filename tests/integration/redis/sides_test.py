@@ -24,11 +24,11 @@ class Redis(sides.Sides):
     def test_one_key_outweighs_any_traffic(self):
         old, new = self.start()
         redis(new, "REPLICAOF", "NO", "ONE")
-        self.for_rounds(4, lambda: redis(old, "INCR", "heartbeat"))
+        self.daemon.rounds(4, lambda: redis(old, "INCR", "heartbeat"))
         self.expect_kept(old)
 
         redis(new, "SET", "order", 1)
-        self.for_rounds(13, lambda: redis(old, "INCR", "heartbeat"))
+        self.daemon.rounds(13, lambda: redis(old, "INCR", "heartbeat"))
         self.assert_no_side_is_kept()
         self.expect_advice("you must choose", "B of log")
         self.expect_sides_on_incident_page("you must choose")
@@ -55,7 +55,7 @@ class Redis(sides.Sides):
         self.lab("start", "redis-1")
         self.daemon.expect_values("q_leader_claim", 1, 1)
         self.assertFalse(redis(old, "EXISTS", "session"))
-        self.for_rounds(6, lambda: redis(old, "INCR", "heartbeat"))
+        self.daemon.rounds(6, lambda: redis(old, "INCR", "heartbeat"))
         self.assert_no_side_is_kept()
         self.expect_advice("you must choose", "no common history")
 
