@@ -59,14 +59,14 @@ void report_thresholds(Samples& out) {
 }
 
 std::span<const MetricFamily* const> tuning_families() {
-  static const auto kFamilies = [] {
+  static const auto kTuningFamilies = [] {
     std::vector<const MetricFamily*> all{&kTargetLabels};
     for (const auto& spec : threshold_specs()) {
       if (!spec.family.name.empty()) all.push_back(&spec.family);
     }
     return all;
   }();
-  return kFamilies;
+  return kTuningFamilies;
 }
 
 }  // namespace qw::signals

@@ -328,7 +328,7 @@ class Application final : public MemberProbe<HttpMember, InstanceState> {
   std::map<std::string, std::vector<std::string>> instances_;  ///< by member, oldest first
 };
 
-ProbeMaker read(config::Fields& fields) {
+ProbeMaker read_application(config::Fields& fields) {
   const auto options = read_application_options(fields);
   const auto make = [options](const ProbeContext& context) -> Result<std::unique_ptr<Probe>> {
     auto members = HttpMember::make(context, options.access, options.token);
@@ -338,7 +338,7 @@ ProbeMaker read(config::Fields& fields) {
   return with_certificates(options.access.tls, make);
 }
 
-constexpr const MetricFamily* kFamilies[]{&kActive, &kMemberServing, &kSelectedValues};
+constexpr const MetricFamily* kApplicationFamilies[]{&kActive, &kMemberServing, &kSelectedValues};
 
 constexpr KnownProgram kApplicationPrograms[] = {
     {.program = "vault",
@@ -382,8 +382,8 @@ const ProbeKind kApplication{
     .asks =
         "GET of one path on every instance. The response is JSON or Prometheus metrics. For Patroni, also "
         "GET /config on the leader once a minute.",
-    .metrics = kFamilies,
-    .read = read,
+    .metrics = kApplicationFamilies,
+    .read = read_application,
     .programs = kApplicationPrograms,
     .runbook_variables = add_application_variables,
     .aliases = kApplicationAliases,

@@ -30,13 +30,13 @@ namespace {
 
 using wire::ConsulState;
 
-constexpr std::uint16_t kPort = 8500;
+constexpr std::uint16_t kConsulPort = 8500;
 /// For servers that do not report it: the value for the default raft_multiplier of 5.
 constexpr Nanoseconds kHeartbeatTimeout = std::chrono::seconds(5);
 /// The pool's counts stay the same if one server fails while another returns.
 constexpr Nanoseconds kWanListKept = std::chrono::minutes(1);
 
-struct Options {
+struct ConsulOptions {
   Access access;
   config::SecretFile token;
   LockOptions locks;
@@ -78,7 +78,7 @@ struct ConsulPeer {
 
 class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
  public:
-  Consul(const ProbeContext& context, std::deque<HttpMember> members, const Options& options)
+  Consul(const ProbeContext& context, std::deque<HttpMember> members, const ConsulOptions& options)
       : MemberProbe(context.clock, std::move(members)),
         pool_(context.pool),
         clock_profile_(options.clock_profile),
@@ -484,9 +484,9 @@ class Consul final : public MemberProbe<HttpMember, ConsulReplies> {
   ConnectionCheck connection_check_;
 };
 
-ProbeMaker read(config::Fields& fields) {
-  Options options;
-  options.access = read_http_access(fields, kPort,
+ProbeMaker read_consul(config::Fields& fields) {
+  ConsulOptions options;
+  options.access = read_http_access(fields, kConsulPort,
                                     "HTTP address of every server (default port 8500). Do not use the "
                                     "address of a client agent or a load balancer.");
   fields.optional("token_file", &options.token,
@@ -507,7 +507,7 @@ ProbeMaker read(config::Fields& fields) {
   return with_certificates(options.access.tls, make);
 }
 
-constexpr const MetricFamily* kFamilies[]{
+constexpr const MetricFamily* kConsulFamilies[]{
     &kGossipMembers,     &kMembersUnseen,   &kLockCanaryAttempts, &kLockCanaryFailures,
     &kLockCanarySeconds, &kLockCanaryUp,    &kLockUnreadable,     &kQuorumExpectedMembers,
     &kListingInterval,   &kListingDuration, &kMembersDown};
@@ -523,8 +523,8 @@ constexpr KnownProgram kConsulPrograms[] = {
 };
 
 void add_consul_variables(RunbookVariables& variables) {
-  add_http_variables(variables, kPort);
-  auto servers = variables.addresses("members", kPort);
+  add_http_variables(variables, kConsulPort);
+  auto servers = variables.addresses("members", kConsulPort);
   if (servers.empty() || !variables.mentions("consul ")) return;
   servers.resize(1);
   variables.add_for_tool("CONSUL_HTTP_ADDR",
@@ -549,8 +549,8 @@ const ProbeKind kConsul{
         "/v1/session/info (session:read). "
         "The read check gets /v1/catalog/node (no permission). The write check sends a conditional DELETE of "
         "/v1/kv/quorumwatch/write-check over a second connection (key:write).",
-    .metrics = kFamilies,
-    .read = read,
+    .metrics = kConsulFamilies,
+    .read = read_consul,
     .programs = kConsulPrograms,
     .runbook_variables = add_consul_variables,
 };

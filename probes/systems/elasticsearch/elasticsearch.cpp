@@ -33,9 +33,9 @@ namespace qw::probes {
 namespace elasticsearch {
 namespace {
 
-constexpr std::uint16_t kPort = 9200;
+constexpr std::uint16_t kElasticsearchPort = 9200;
 
-struct Options {
+struct ElasticsearchOptions {
   Access access;
   Login login;
   config::SecretFile api_key;
@@ -47,7 +47,7 @@ struct Options {
 
 class Cluster final : public MemberProbe<HttpMember, Status> {
  public:
-  Cluster(const ProbeContext& context, std::deque<HttpMember> members, const Options& options)
+  Cluster(const ProbeContext& context, std::deque<HttpMember> members, const ElasticsearchOptions& options)
       : MemberProbe(context.clock, std::move(members)),
         clock_profile_(options.clock_profile),
         same_(options.access, context.memory),
@@ -208,7 +208,7 @@ class Cluster final : public MemberProbe<HttpMember, Status> {
   std::shared_ptr<WritePrivileges> privileges_ = std::make_shared<WritePrivileges>();
 };
 
-HttpMember::Token token_of(const Options& options) {
+HttpMember::Token token_of(const ElasticsearchOptions& options) {
   const auto& key = options.api_key.value;
   if (key.empty()) return HttpMember::Token::basic(options.login.username, options.login.password.value);
   HttpMember::Token token("Authorization", Secret("ApiKey " + std::string(key.reveal())), {key});
@@ -217,8 +217,8 @@ HttpMember::Token token_of(const Options& options) {
 }
 
 ProbeMaker read_options(config::Fields& fields) {
-  Options options;
-  options.access = read_http_access(fields, kPort,
+  ElasticsearchOptions options;
+  options.access = read_http_access(fields, kElasticsearchPort,
                                     "HTTP address of every master-eligible node and of the data nodes "
                                     "(default port 9200). Do not use the address of a load balancer.");
   options.login = read_login(fields, "A user with the cluster privilege `monitor`, if security is enabled.");
@@ -243,17 +243,17 @@ ProbeMaker read_options(config::Fields& fields) {
 
 void add_variables(RunbookVariables& variables) {
   add_curl(variables, "CURL");
-  variables.add("ES_NODES", RunbookVariables::join(variables.addresses("members", kPort), " ",
+  variables.add("ES_NODES", RunbookVariables::join(variables.addresses("members", kElasticsearchPort), " ",
                                                    variables.uses_tls() ? "https://" : "http://"));
 }
 
-constexpr const MetricFamily* kFamilies[]{&kAlarmActive, &kQuorumExpectedMembers, &kShardsLeaderless,
-                                          &kShardsUnassigned, &kShardsWithoutReplica};
+constexpr const MetricFamily* kElasticsearchFamilies[]{
+    &kAlarmActive, &kQuorumExpectedMembers, &kShardsLeaderless, &kShardsUnassigned, &kShardsWithoutReplica};
 
 constexpr KnownProgram java_server(std::string_view main_class) {
   return {.program = "java",
           .argument = main_class,
-          .probe_port = kPort,
+          .probe_port = kElasticsearchPort,
           .complete = true,
           .advice =
               "Add the nodes on other hosts (GET /_cat/nodes lists them), and `tls` and an account if "
@@ -281,7 +281,7 @@ const ProbeKind kElasticsearch{
         "`monitor`; no index privileges). GET /_cluster/settings every 10 minutes, for the disk watermark. "
         "The read check gets /_cluster/health. The write check deletes an "
         "absent document over a second connection (privilege `delete` on quorumwatch-write-check).",
-    .metrics = elasticsearch::kFamilies,
+    .metrics = elasticsearch::kElasticsearchFamilies,
     .read = elasticsearch::read_options,
     .programs = elasticsearch::kPrograms,
     .runbook_variables = elasticsearch::add_variables,

@@ -21,7 +21,7 @@
 namespace qw::probes {
 namespace {
 
-constexpr std::uint16_t kPort = 6443;
+constexpr std::uint16_t kKubernetesPort = 6443;
 constexpr std::string_view kServiceAccount = "/var/run/secrets/kubernetes.io/serviceaccount";
 
 Grant grant_of(const wire::KubernetesLease& lease, const std::string& keeper, const net::HttpReply& reply) {
@@ -145,9 +145,9 @@ void use_own_api(config::Fields& fields, Access& access, config::SecretFile& tok
   if (token.source.empty()) fields.assume("token_file", &token, fmt::format("{}/token", kServiceAccount));
 }
 
-ProbeMaker read(config::Fields& fields) {
+ProbeMaker read_kubernetes(config::Fields& fields) {
   auto access =
-      read_http_access(fields, kPort,
+      read_http_access(fields, kKubernetesPort,
                        "The API servers, with `https://` or `tls`. The default port is 6443. If omitted in a "
                        "Pod, the in-cluster API server is queried with the Pod's service account.",
                        false);
@@ -195,7 +195,7 @@ const ProbeKind kKubernetes{
         "GET /version on every API server, and GET of each Lease on one API server (RBAC: get on these "
         "Leases).",
     .metrics = kKubernetesFamilies,
-    .read = read,
+    .read = read_kubernetes,
     .programs = kKubernetesPrograms,
     .runbook_variables = add_kubernetes_variables,
 };
