@@ -58,52 +58,31 @@ if(no_revision)
 endif()
 set_source_files_properties(daemon/core/base/version.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
   COMPILE_DEFINITIONS "QW_VERSION=\"${PROJECT_VERSION}\";QW_REVISION=\"${revision}\"")
-qw_library(qw_base daemon/core/base LINK spdlog::spdlog PRIVATE_LINK PkgConfig::RE2 PkgConfig::UTF8PROC ZLIB::ZLIB Boost::url)
-qw_library(qw_model daemon/core/model LINK qw_base)
+qw_library(qw_pure
+  config daemon/core/base daemon/core/files daemon/core/model daemon/core/series
+  daemon/alerting/causes daemon/alerting/health daemon/alerting/promql daemon/alerting/rules daemon/alerting/templates
+  daemon/app/commands/discover daemon/peers/placement probes/signals probes/wire probes/*/wire probes/*/*/wire
+  UNIT_FILES ${QW_PURE_UNIT_FILES}
+  LINK spdlog::spdlog
+  PRIVATE_LINK Boost::json Boost::url yaml-cpp::yaml-cpp ZLIB::ZLIB
+    PkgConfig::BSON PkgConfig::CODECS PkgConfig::EXPAT PkgConfig::HIREDIS PkgConfig::RE2 PkgConfig::UTF8PROC)
 include(cmake/system_profiles.cmake)
-qw_library(qw_storage daemon/core/files LINK qw_base)
-qw_library(qw_store daemon/core/series LINK qw_model PRIVATE_LINK PkgConfig::RE2)
-qw_library(qw_causes daemon/alerting/causes LINK qw_model)
-qw_library(qw_health daemon/alerting/health LINK qw_causes)
-qw_library(qw_promql daemon/alerting/promql LINK qw_store)
-qw_library(qw_signals probes/signals LINK qw_model)
-qw_library(qw_wire probes/wire LINK qw_base PRIVATE_LINK PkgConfig::HIREDIS PkgConfig::EXPAT PkgConfig::CODECS PkgConfig::BSON Boost::json)
-qw_library(qw_config config LINK qw_model PRIVATE_LINK yaml-cpp::yaml-cpp)
-qw_library(qw_rules daemon/alerting/rules ALSO daemon/alerting/templates LINK qw_health qw_promql qw_config PRIVATE_LINK Boost::headers)
-qw_library(qw_discover daemon/app/commands/discover LINK qw_model PRIVATE_LINK qw_config)
-qw_library(qw_placement daemon/peers/placement LINK qw_model PRIVATE_LINK Boost::json)
 
 # on the loop
 qw_precompile(loop_headers LINK qw_small
   OURS daemon/core/async/worker.hpp config/tls.hpp daemon/core/net/http_client.hpp daemon/core/net/http_server.hpp daemon/alerting/rules/rule_engine.hpp daemon/history/journal/event.hpp config/config.hpp)
-qw_library(qw_async daemon/core/async LINK qw_base qw_asio)
-qw_library(qw_net daemon/core/net LINK qw_async PRIVATE_LINK PkgConfig::CARES Boost::url)
-qw_library(qw_members daemon/targets/discovery LINK qw_config qw_model qw_net PRIVATE_LINK qw_storage qw_wire)
-qw_library(qw_common probes/common LINK qw_signals qw_storage qw_net qw_model qw_wire qw_config)
-qw_library(qw_systems probes/systems LINK qw_common qw_net qw_model qw_wire qw_config PRIVATE_LINK PkgConfig::PQ PkgConfig::RDKAFKA PkgConfig::MARIADB)
-qw_library(qw_network probes/network LINK qw_net qw_model qw_wire qw_config)
-qw_library(qw_host probes/host LINK qw_network qw_net qw_model qw_wire qw_config)
-qw_library(qw_probes probes LINK qw_systems qw_network qw_host qw_signals)
-qw_library(qw_targets daemon/targets EXCEPT discovery LINK qw_probes qw_store)
-qw_library(qw_notify daemon/alerting/notify LINK qw_net qw_model PRIVATE_LINK Boost::json)
-qw_library(qw_evaluation daemon/alerting/evaluation ALSO daemon/alerting/loading daemon/alerting/pipeline LINK qw_rules qw_async qw_storage PRIVATE_LINK qw_notify)
+qw_library(qw_loop daemon/* probes
+  UNIT_FILES ${QW_LOOP_UNIT_FILES}
+  LINK qw_pure qw_asio prometheus-cpp::core
+  PRIVATE_LINK Boost::json Boost::url crypt PkgConfig::CARES PkgConfig::MARIADB PkgConfig::PQ PkgConfig::RDKAFKA)
 include(cmake/builtin_rules.cmake)
-qw_library(qw_peers daemon/peers EXCEPT placement LINK qw_placement qw_evaluation qw_targets PRIVATE_LINK Boost::json)
-qw_library(qw_journal daemon/history/journal ALSO daemon/history/changes daemon/history/week LINK qw_causes qw_async qw_rules qw_storage PRIVATE_LINK Boost::json)
-qw_library(qw_recording daemon/history/recording LINK qw_async qw_model qw_storage)
-qw_library(qw_history daemon/history EXCEPT changes journal recording week LINK qw_evaluation qw_recording qw_targets qw_journal)
-qw_library(qw_status daemon/web/pages LINK qw_rules qw_model qw_placement PRIVATE_LINK qw_journal)
 include(cmake/status_assets.cmake)
-qw_library(qw_export daemon/web EXCEPT pages LINK qw_peers qw_history qw_status prometheus-cpp::core PRIVATE_LINK Boost::json crypt)
-qw_runbooks(qw_export)
-include(cmake/used_metrics.cmake)
-qw_library(qw_systemd daemon/app/systemd LINK qw_async)
-qw_library(qw_app daemon/app EXCEPT commands systemd LINK qw_export qw_systemd qw_notify qw_members)
-qw_library(qw_commands daemon/app/commands EXCEPT discover LINK qw_app qw_discover)
 include(cmake/system_pages.cmake)
+include(cmake/used_metrics.cmake)
+qw_runbooks(qw_loop)
 
 add_executable(quorumwatch daemon/main.cpp)
-target_link_libraries(quorumwatch PRIVATE qw_commands)
+target_link_libraries(quorumwatch PRIVATE qw_loop)
 target_link_options(quorumwatch PRIVATE -Wl,--gc-sections)
 set_target_properties(quorumwatch PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 include(cmake/install.cmake)
@@ -118,10 +97,12 @@ include(cmake/tests.cmake)
 find_package(GTest REQUIRED)
 find_package(benchmark REQUIRED)
 # Optimised like the daemon, unlike the tests below.
-qw_library(qw_simulator tests/simulator EXCEPT cli LINK qw_export qw_notify PRIVATE_LINK qw_source_dir yaml-cpp::yaml-cpp Boost::json)
+qw_library(qw_simulator tests/simulator EXCEPT tests/simulator/cli UNIT_FILES ${QW_LOOP_UNIT_FILES}
+  LINK qw_loop PRIVATE_LINK qw_source_dir yaml-cpp::yaml-cpp Boost::json)
 qw_precompile(test_headers LINK qw_test_flags GTest::gmock GTest::gtest)
 if(TARGET qw_test_headers)
   # As in a program, not in a library.
   target_compile_options(qw_test_headers PRIVATE -fPIE)
 endif()
+set(CMAKE_LINKER_TYPE ${QW_QUICK_LINKER})
 add_subdirectory(tests)

@@ -9,9 +9,37 @@ set(CMAKE_OPTIMIZE_DEPENDENCIES ON)
 set(CMAKE_CXX_FLAGS_RELWITHDEBINFO "-O2 -g1")
 set(CMAKE_CXX_FLAGS_DEBUG "-O0 -g1")
 option(QW_DIAGNOSTICS "Warnings, checks of format strings, and lines in the stack traces of a debug build" ON)
+# Without optimisation, GCC emits clean-up code for the end of every object's lifetime, even if the object has no destructor.
+set(QW_UNOPTIMISED_FLAGS "$<$<CXX_COMPILER_ID:GNU>:-fstack-reuse=none;-fno-lifetime-dse>")
 if(NOT QW_DIAGNOSTICS)
-  set(CMAKE_CXX_FLAGS_DEBUG "-O0 -w -DFMT_CONSTEVAL=")
+  set(CMAKE_CXX_FLAGS_DEBUG "-O0")
+  add_compile_definitions(FMT_CONSTEVAL=)
+  add_compile_options("${QW_UNOPTIMISED_FLAGS}")
 endif()
+
+# mold links ten times faster. It links the tests and the debug builds, but nothing that is shipped.
+find_program(MOLD mold)
+if(MOLD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND NOT CMAKE_CROSSCOMPILING)
+  set(QW_QUICK_LINKER MOLD)
+endif()
+if(CMAKE_BUILD_TYPE STREQUAL "Debug")
+  set(CMAKE_LINKER_TYPE ${QW_QUICK_LINKER})
+endif()
+# The libraries are not installed, so they need no copies of their objects.
+set(CMAKE_CXX_ARCHIVE_CREATE "<CMAKE_AR> qcsT <TARGET> <LINK_FLAGS> <OBJECTS>")
+set(CMAKE_CXX_ARCHIVE_FINISH "")
+
+# Ninja would start more compilers than there are cores, and each needs up to 2 GiB.
+cmake_host_system_information(RESULT cores QUERY NUMBER_OF_LOGICAL_CORES)
+cmake_host_system_information(RESULT mebibytes QUERY TOTAL_PHYSICAL_MEMORY)
+math(EXPR compilers "(${mebibytes} + 1024) / 2048")
+if(compilers GREATER cores)
+  set(compilers ${cores})
+elseif(compilers EQUAL 0)
+  set(compilers 1)
+endif()
+set_property(GLOBAL APPEND PROPERTY JOB_POOLS compilers=${compilers})
+set(CMAKE_JOB_POOL_COMPILE compilers)
 
 # _FORTIFY_SOURCE needs optimisation, and a distribution that builds with the type None brings its own flags.
 set(optimised OFF)
@@ -38,6 +66,8 @@ target_compile_options(qw_flags INTERFACE
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # False alarms: members that a designated initialiser leaves at their defaults, file-local types in unity builds, old ABI changes.
   target_compile_options(qw_flags INTERFACE -Wno-missing-field-initializers -Wno-subobject-linkage -Wno-psabi)
+  # GCC first collects its garbage at 1.1 GB, and then whenever its heap has grown by 60%. Earlier collections only cost time.
+  target_compile_options(qw_flags INTERFACE --param=ggc-min-heapsize=700000 --param=ggc-min-expand=60)
 else()
   # GCC's versions of these report harmless code.
   target_compile_options(qw_flags INTERFACE -Wsign-conversion -Wold-style-cast -Wshadow -Wnull-dereference -Wmismatched-tags)

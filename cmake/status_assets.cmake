@@ -6,7 +6,7 @@ if(NOT CMAKE_SCRIPT_MODE_FILE)
   add_custom_command(OUTPUT ${generated}
     COMMAND ${CMAKE_COMMAND} -DDIRECTORY=${assets} -DOUT=${generated} -P ${CMAKE_CURRENT_LIST_FILE}
     DEPENDS ${assets}/status.css ${assets}/status.js ${CMAKE_CURRENT_LIST_FILE} VERBATIM)
-  target_sources(qw_status PRIVATE ${generated})
+  target_sources(qw_loop PRIVATE ${generated})
   return()
 endif()
 

@@ -24,7 +24,7 @@ if(NOT CMAKE_SCRIPT_MODE_FILE)
   add_custom_command(OUTPUT ${generated}
     COMMAND ${CMAKE_COMMAND} -DDIRECTORY=${PROJECT_SOURCE_DIR}/docs/systems -DOUT=${generated} -P ${CMAKE_CURRENT_LIST_FILE}
     DEPENDS ${system_pages} ${CMAKE_CURRENT_LIST_FILE} VERBATIM)
-  target_sources(qw_commands PRIVATE ${generated})
+  target_sources(qw_loop PRIVATE ${generated})
   return()
 endif()
 

@@ -14,4 +14,4 @@ ${profile_cases}  static constexpr SystemProfile kDefaults;
   return kDefaults;
 }
 ")
-target_sources(qw_model PRIVATE ${PROJECT_BINARY_DIR}/system_profiles.cpp)
+target_sources(qw_pure PRIVATE ${PROJECT_BINARY_DIR}/system_profiles.cpp)

@@ -1,4 +1,4 @@
-# A library has the sources of one or two folders, and links only what tests/lint/includes allows them to include.
+# Declares libraries. There are few, because only the sources of one library can share a unit. tests/lint/includes checks the layers.
 
 # Headers of others, parsed once for the libraries after it in CMakeLists.txt, or for all test programs, whose flags differ.
 option(QW_PRECOMPILED_HEADERS "Parse the headers that most files include once" ON)
@@ -7,6 +7,12 @@ option(QW_UNITY "Compile several files as one, and precompile the project's own 
 if(QW_UNITY)
   find_package(Python3 3.15 REQUIRED COMPONENTS Interpreter)
 endif()
+
+# The files in one unit. Each unit compiles the same standard containers again, but must fit into 2 GiB of memory.
+# Coroutines and the macros of GoogleTest need more memory than other code.
+set(QW_PURE_UNIT_FILES 100)
+set(QW_LOOP_UNIT_FILES 60)
+set(QW_TEST_UNIT_FILES 40)
 
 option(QW_EDITS_ALONE "In a unity build, compile each source that differs from HEAD by itself, so that the next edit is quick" OFF)
 if(QW_EDITS_ALONE)
@@ -54,9 +60,9 @@ function(qw_use_precompiled target headers)
   target_link_libraries(${target} PRIVATE ${headers})
 endfunction()
 
-# qw_unity(TARGET SOURCES): replaces the list in the variable SOURCES by one generated file for each group of cmake/unity_groups.py.
+# qw_unity(TARGET SOURCES FILES): replaces the list in the variable SOURCES by one generated file for each group of cmake/unity_groups.py.
 # CMake's own unity files name their sources by absolute path, so ccache would never find them again in another clone.
-function(qw_unity target list)
+function(qw_unity target list files)
   if(NOT QW_UNITY)
     return()
   endif()
@@ -68,9 +74,9 @@ function(qw_unity target list)
     file(TIMESTAMP ${file} time "%s.%f")
     string(APPEND times "${file} ${time} ")
   endforeach()
-  string(MD5 key "${times}")
+  string(MD5 key "${files} ${times}")
   if(NOT key STREQUAL "${QW_UNITY_KEY_${target}}")
-    execute_process(COMMAND ${Python3_EXECUTABLE} ${script} ${result} OUTPUT_VARIABLE groups COMMAND_ERROR_IS_FATAL ANY)
+    execute_process(COMMAND ${Python3_EXECUTABLE} ${script} ${files} ${result} OUTPUT_VARIABLE groups COMMAND_ERROR_IS_FATAL ANY)
     set(QW_UNITY_GROUPS_${target} "${groups}" CACHE INTERNAL "")
     set(QW_UNITY_KEY_${target} ${key} CACHE INTERNAL "")
   endif()
@@ -100,47 +106,43 @@ function(qw_unity target list)
     set(file ${CMAKE_CURRENT_BINARY_DIR}/unity/${target}_${group}.cpp)
     file(CONFIGURE OUTPUT ${file} CONTENT "${text_${group}}")
     list(APPEND result ${file})
+    if(NOT QW_DIAGNOSTICS)
+      # An edited source is compiled alone, and so keeps its warnings.
+      set_source_files_properties(${file} PROPERTIES COMPILE_OPTIONS -w)
+    endif()
   endforeach()
   set(${list} ${result} PARENT_SCOPE)
 endfunction()
 
-# qw_sources(OUT FOLDER): the sources of a folder and its subfolders. All wire/ folders belong to the one at the top, such as
-# probes/wire, so that no parser links Asio.
-function(qw_sources out folder)
-  if(folder MATCHES "^(.*)/wire$")
-    file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/${CMAKE_MATCH_1}/*.cpp)
-    list(FILTER sources INCLUDE REGEX "/wire/")
-  elseif(folder STREQUAL "probes") # its subfolders are libraries of their own
-    file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
-  else()
-    file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} ${PROJECT_SOURCE_DIR}/${folder}/*.cpp)
-    list(FILTER sources EXCLUDE REGEX "/wire/")
-  endif()
-  list(TRANSFORM sources PREPEND ${PROJECT_SOURCE_DIR}/)
+# qw_sources(OUT patterns...): the sources in and below the directories that match the patterns.
+function(qw_sources out)
+  set(sources)
+  foreach(pattern IN LISTS ARGN)
+    file(GLOB matches ${PROJECT_SOURCE_DIR}/${pattern})
+    foreach(directory IN LISTS matches)
+      if(IS_DIRECTORY ${directory})
+        file(GLOB_RECURSE found CONFIGURE_DEPENDS ${directory}/*.cpp)
+        list(APPEND sources ${found})
+      endif()
+    endforeach()
+  endforeach()
   set(${out} ${sources} PARENT_SCOPE)
 endfunction()
 
-# qw_library(NAME FOLDER [ALSO folders...] [EXCEPT subfolders...] [LINK targets...] [PRIVATE_LINK targets...])
-function(qw_library name folder)
-  cmake_parse_arguments(ARG "" "" "ALSO;EXCEPT;LINK;PRIVATE_LINK" ${ARGN})
-  qw_sources(sources ${folder})
-  foreach(other IN LISTS ARG_ALSO)
-    qw_sources(more ${other})
-    list(APPEND sources ${more})
-  endforeach()
-  foreach(other IN LISTS ARG_EXCEPT)
-    list(FILTER sources EXCLUDE REGEX "/${folder}/${other}/")
-  endforeach()
-  if(sources)
-    qw_unity(${name} sources)
-    add_library(${name} STATIC ${sources})
-    target_link_libraries(${name} PUBLIC qw_flags ${ARG_LINK} PRIVATE ${ARG_PRIVATE_LINK} ${QW_OPTIONS})
-    if(QW_HEADERS)
-      qw_use_precompiled(${name} ${QW_HEADERS})
-    endif()
-  else()
-    add_library(${name} INTERFACE)
-    target_link_libraries(${name} INTERFACE qw_flags ${ARG_LINK} ${ARG_PRIVATE_LINK})
+# qw_library(NAME directories... UNIT_FILES count [EXCEPT directories...] [LINK targets...] [PRIVATE_LINK targets...]): a source belongs
+# to the first library that names one of its directories.
+function(qw_library name)
+  cmake_parse_arguments(ARG "" UNIT_FILES "EXCEPT;LINK;PRIVATE_LINK" ${ARGN})
+  qw_sources(sources ${ARG_UNPARSED_ARGUMENTS})
+  qw_sources(excepted ${ARG_EXCEPT})
+  get_property(taken GLOBAL PROPERTY QW_LIBRARY_SOURCES)
+  list(REMOVE_ITEM sources ${excepted} ${taken})
+  set_property(GLOBAL APPEND PROPERTY QW_LIBRARY_SOURCES ${sources})
+  qw_unity(${name} sources ${ARG_UNIT_FILES})
+  add_library(${name} STATIC ${sources})
+  target_link_libraries(${name} PUBLIC qw_flags ${ARG_LINK} PRIVATE ${ARG_PRIVATE_LINK} ${QW_OPTIONS})
+  if(QW_HEADERS)
+    qw_use_precompiled(${name} ${QW_HEADERS})
   endif()
 endfunction()
 

@@ -3,7 +3,7 @@
 
 # Test code itself is not what is fast or slow, and optimising it is half of a release build.
 add_library(qw_test_flags INTERFACE)
-target_compile_options(qw_test_flags INTERFACE -O0 -U_FORTIFY_SOURCE)
+target_compile_options(qw_test_flags INTERFACE -O0 -U_FORTIFY_SOURCE "${QW_UNOPTIMISED_FLAGS}" $<$<CONFIG:RelWithDebInfo>:-g0>)
 # GCC reports the `else` inside the macros of GoogleTest.
 target_compile_options(qw_test_flags INTERFACE $<$<CXX_COMPILER_ID:GNU>:-Wno-dangling-else>)
 # Shortens the randomised tests (tests/support/cpp/sanitized.hpp).
@@ -113,7 +113,7 @@ function(qw_test_program program)
     get_property(more GLOBAL PROPERTY QW_SOURCES_${name})
     list(APPEND sources ${more})
   endforeach()
-  qw_unity(${program} sources)
+  qw_unity(${program} sources ${QW_TEST_UNIT_FILES})
   add_executable(${program} ${sources})
   target_link_libraries(${program} PRIVATE ${ARG_LINK} GTest::gmock GTest::gtest GTest::gtest_main)
   if(NOT ARG_OPTIMISED)

@@ -1,20 +1,19 @@
 #!/usr/bin/env python3.15
 """Groups source files for a unity build, in which headers and templates are compiled once per group.
 
-    unity_groups.py FILE...        full paths; prints "FILE;GROUP;FILE;GROUP..." for qw_unity()
+    unity_groups.py SIZE FILE...   full paths; prints "FILE;GROUP;FILE;GROUP..." for qw_unity(), with about SIZE files in a group
 
 Two files share a group only if neither adds a meaning to a name that the other declares or uses at namespace scope.
 This relies on clang-format: declarations in a namespace start in the first column, and a comment marks the namespace's end.
 """
 
 import functools
+import itertools
+import math
 import os
 import re
 import sys
 from typing import NamedTuple
-
-# Larger groups gain little, and slow down the first edit of a file. A limit in bytes would regroup after an edit.
-MAX_FILES = 36
 
 DROPPED = re.compile(r"""//[^\n]*|R"(\w*)\(.*?\)\1"|"(?:\\.|[^"\\\n])*"|'(?:\\[^'\n]+|[^'\\\n])\'""", re.DOTALL)
 NAMESPACE = re.compile(r"(?:inline )?namespace ?([\w:]*) \{")
@@ -73,9 +72,35 @@ def code_of(path: str) -> str:
     return TEMPLATE.sub("", DROPPED.sub("", marked))
 
 
+class Statement(NamedTuple):
+    text: str
+    scopes: tuple[str, ...]
+
+    @property
+    def namespace(self) -> str:
+        return "".join(scope + "::" for scope in self.scopes if scope)
+
+
 @functools.cache
-def words(path: str) -> set[str]:
-    return set(re.findall(r"(?<![.\w>])(?<!std::)[A-Za-z_]\w*", code_of(path)))
+def statements(path: str) -> list[Statement]:
+    """The declarations and definitions at namespace scope."""
+    found: list[Statement] = []
+    scopes: list[str] = []
+    for part in re.split(r"\n(?=[^\s}])", code_of(path)):
+        if opened := NAMESPACE.match(part):
+            scopes.append(opened[1])
+        elif part.startswith("\0"):
+            del scopes[-1:]
+        else:
+            found.append(Statement(part, tuple(scopes)))
+    return found
+
+
+@functools.cache
+def words(path: str, namespace: str) -> set[str]:
+    """The unqualified names in the code that is inside `namespace`."""
+    inside = "\n".join(each.text for each in statements(path) if each.namespace.startswith(namespace))
+    return set(re.findall(r"(?<![.\w>])(?<!std::)[A-Za-z_]\w*", inside))
 
 
 @functools.cache
@@ -103,17 +128,14 @@ def imported_enumerators(text: str, path: str) -> dict[str, str]:
 @functools.cache
 def declarations(path: str) -> set[Declaration]:
     found: set[Declaration] = set()
-    scopes: list[str] = []
-    for part in re.split(r"\n(?=[^\s}])", code_of(path)):
-        if opened := NAMESPACE.match(part):
-            scopes.append(opened[1])
-        elif part.startswith("\0"):
-            del scopes[-1:]
-        elif not part.startswith("#"):
-            namespace = "".join(scope + "::" for scope in scopes if scope)
-            for name, target in (imported_enumerators(part, path) or declared(part)).items():
-                private = path.endswith(".cpp") and ("" in scopes or bool(target) or part.startswith("static "))
-                found.add(Declaration(name, namespace, private, target or path))
+    for statement in statements(path):
+        text = statement.text
+        if not text.startswith("#"):
+            for name, target in (imported_enumerators(text, path) or declared(text)).items():
+                private = path.endswith(".cpp") and (
+                    "" in statement.scopes or bool(target) or text.startswith("static ")
+                )
+                found.add(Declaration(name, statement.namespace, private, target or path))
     return found
 
 
@@ -130,55 +152,72 @@ def visible(path: str) -> Names:
     return names
 
 
-def changes(own: Declaration, foreign: Declaration) -> bool:
-    """Whether `own` hides, overloads or redefines `foreign`."""
-    return own.namespace.startswith(foreign.namespace) and own.meaning != foreign.meaning
+def changes(own: Declaration, path: str, other: str, *, other_is_later: bool) -> bool:
+    """Whether the private declaration `own` of `path` hides, overloads or redefines a name of `other` or its headers."""
+    foreign = visible(other).get(own.name, [])
+    if own in foreign:
+        return False
+    if not foreign:
+        # A local constant or type alias with the same name would fail -Wshadow.
+        can_be_shadowed = bool(CONSTANT.match(own.name) or ALIAS.match(own.meaning))
+        return other_is_later and can_be_shadowed and own.name in words(other, own.namespace)
+    foreign = [each for each in foreign if each.meaning != own.meaning and own.namespace.startswith(each.namespace)]
+    if any(each.namespace == own.namespace and each not in visible(path)[own.name] for each in foreign):
+        return True
+    # Any other declaration matters only to later code that uses the name where `own` is visible.
+    later = (headers(other) - headers(path)) | {other} if foreign and other_is_later else set()
+    return any(own.name in words(file, own.namespace) for file in later)
 
 
-def clashes(path: str, other: str, *, other_is_later: bool) -> set[str]:
-    """The private names of `path` that have another meaning in `other` or in its headers."""
-    found = set()
-    for own in declarations(path):
-        foreign = visible(other).get(own.name, [])
-        if not own.private or own in foreign:
-            continue
-        if not foreign:
-            # A local constant or type alias with the same name would fail -Wshadow.
-            can_be_shadowed = CONSTANT.match(own.name) or ALIAS.match(own.meaning)
-            if other_is_later and can_be_shadowed and own.name in words(other):
-                found.add(own.name)
-            continue
-        # A declaration that `path` already coexists with matters only to later code that uses the name.
-        if not (other_is_later and own.name in words_after(path, other)):
-            foreign = [declaration for declaration in foreign if declaration not in visible(path)[own.name]]
-        if any(changes(own, declaration) for declaration in foreign):
-            found.add(own.name)
-    return found
+@functools.cache
+def private_declarations(path: str) -> list[Declaration]:
+    return [own for own in declarations(path) if own.private]
 
 
-def words_after(path: str, later: str) -> set[str]:
-    return words(later).union(*map(words, headers(later) - headers(path)))
-
-
-def fits(path: str, group: list[str]) -> bool:
-    return len(group) < MAX_FILES and not any(
-        clashes(member, path, other_is_later=True) or clashes(path, member, other_is_later=False) for member in group
+def can_follow(earlier: str, later: str) -> bool:
+    return not (
+        any(changes(own, earlier, later, other_is_later=True) for own in private_declarations(earlier))
+        or any(changes(own, later, earlier, other_is_later=False) for own in private_declarations(later))
     )
 
 
-def grouped(paths: list[str]) -> list[list[str]]:
+def insert(path: str, group: list[str]) -> bool:
+    """Adds the file as late as possible, and returns whether the group has a place for it."""
+    place = next((index for index, member in enumerate(group) if not can_follow(member, path)), len(group))
+    if not all(can_follow(path, member) for member in group[place:]):
+        return False
+    group.insert(place, path)
+    return True
+
+
+def shares(paths: list[str], size: int) -> list[list[str]]:
+    """Divides the files evenly. Each directory stays whole, so that a new file rarely changes a second group."""
+    count = math.ceil(len(paths) / size)
+    parts: list[list[str]] = [[] for _ in range(count)]
+    position = 0
+    for _, entries in itertools.groupby(paths, os.path.dirname):
+        files = list(entries)
+        parts[(position + len(files) // 2) * count // len(paths)] += files
+        position += len(files)
+    return [part for part in parts if part]
+
+
+def grouped(paths: list[str], size: int) -> list[list[str]]:
+    """A file that clashes with its neighbours joins the smallest group that accepts it."""
+    shared = sorted(os.path.relpath(path) for path in paths if not COMPILED_ALONE.search(text_of(path)))
     groups: list[list[str]] = []
-    for path in sorted(os.path.relpath(path) for path in paths):
-        if COMPILED_ALONE.search(text_of(path)):
-            continue
-        if group := next((group for group in groups if fits(path, group)), None):
-            group.append(path)
-        else:
-            groups.append([path])
-    return groups
+    displaced: list[str] = []
+    for share in shares(shared, size):
+        groups.append([])
+        displaced += [path for path in share if not insert(path, groups[-1])]
+    extra: list[list[str]] = []
+    for path in displaced:
+        if not any(insert(path, group) for group in (*sorted(groups, key=len), *extra)):
+            extra.append([path])
+    return groups + extra
 
 
 if __name__ == "__main__":
     os.chdir(os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
-    numbered = enumerate(grouped(sys.argv[1:]))
+    numbered = enumerate(grouped(sys.argv[2:], int(sys.argv[1])))
     print(";".join(f"{os.path.abspath(path)};{number}" for number, group in numbered for path in group), end="")

@@ -7,7 +7,7 @@ if(NOT CMAKE_SCRIPT_MODE_FILE)
   add_custom_command(OUTPUT ${generated}
     COMMAND ${CMAKE_COMMAND} -DDIRECTORY=${directory} -DOUT=${generated} -P ${CMAKE_CURRENT_LIST_FILE}
     DEPENDS ${users} ${CMAKE_CURRENT_LIST_FILE} VERBATIM)
-  target_sources(qw_export PRIVATE ${generated})
+  target_sources(qw_loop PRIVATE ${generated})
   return()
 endif()
 

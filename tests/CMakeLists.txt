@@ -5,80 +5,55 @@ target_compile_definitions(qw_source_dir PRIVATE QW_SOURCE_DIR="${PROJECT_SOURCE
 link_libraries(qw_source_dir)
 
 add_library(qw_traces STATIC support/cpp/trace.cpp)
-target_link_libraries(qw_traces PUBLIC qw_recording)
-qw_test_library(qw_on_call support/cpp/on_call.cpp LINK qw_probes qw_rules)
-qw_test_library(qw_lab support/lab/lab.cpp LINK qw_base Boost::json)
-qw_test_library(qw_loopback unit/core/net/dns_server.cpp unit/core/net/loopback.cpp LINK qw_net)
-qw_test_library(qw_exposition unit/web/metrics/exposition.cpp LINK qw_export)
-qw_test_library(qw_app_support unit/app/support.cpp LINK qw_commands)
-qw_test_library(qw_scripted_http unit/systems/scripted_http.cpp LINK qw_probes)
-qw_test_library(qw_kafka_recorded unit/systems/kafka/wire/kafka_recorded.cpp LINK qw_wire)
+target_link_libraries(qw_traces PUBLIC qw_loop)
+qw_test_library(qw_on_call support/cpp/on_call.cpp LINK qw_loop)
+qw_test_library(qw_lab support/lab/lab.cpp LINK qw_pure Boost::json)
+qw_test_library(qw_loopback unit/core/net/dns_server.cpp unit/core/net/loopback.cpp LINK qw_loop)
+qw_test_library(qw_exposition unit/web/metrics/exposition.cpp LINK qw_loop)
+qw_test_library(qw_app_support unit/app/support.cpp LINK qw_loop)
+qw_test_library(qw_scripted_http unit/systems/scripted_http.cpp LINK qw_loop)
+qw_test_library(qw_kafka_recorded unit/systems/kafka/wire/kafka_recorded.cpp LINK qw_pure)
 # An archive would drop this file, because nothing refers to it.
-qw_test_library(qw_probe_threads OBJECT unit/systems/probe_threads.cpp LINK qw_probes)
+qw_test_library(qw_probe_threads OBJECT unit/systems/probe_threads.cpp LINK qw_loop)
 add_subdirectory(support/promql)
 
 # The lab's bad network; `lab up nodes` finds it in QW_BUILD_DIR.
 file(GLOB sources CONFIGURE_DEPENDS support/lab/delayline/*.cpp)
 list(FILTER sources EXCLUDE REGEX "/main\\.cpp$")
-qw_unity(qw_delayline sources)
+qw_unity(qw_delayline sources ${QW_PURE_UNIT_FILES})
 add_library(qw_delayline STATIC ${sources})
-target_link_libraries(qw_delayline PUBLIC qw_base)
+target_link_libraries(qw_delayline PUBLIC qw_pure)
 add_executable(delayline support/lab/delayline/main.cpp)
 target_link_libraries(delayline PRIVATE qw_delayline)
 
-# Each compilation unit costs about 4 s however small it is, so directories with similar dependencies share a program.
-# The names of their suites must differ.
-foreach(directory core/base core/model core/series core/files delayline wire)
+# Only the sources of one program can share a unit, so there are few programs. The names of the suites in a program must differ.
+foreach(directory core/base core/model core/series core/files delayline wire signals alerting/causes alerting/promql history/journal web/pages)
   qw_tests(unit/${directory} IN unit_core)
 endforeach()
 set_source_files_properties(${PROJECT_SOURCE_DIR}/tests/unit/wire/inet_diag_test.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
-qw_test_program(unit_core LINK qw_store qw_storage qw_delayline qw_kafka_recorded)
-
-foreach(directory alerting/causes alerting/promql history/journal)
-  qw_tests(unit/${directory} IN unit_alerting)
-endforeach()
-qw_test_program(unit_alerting LINK qw_journal qw_promql_scripts)
-# The simulations use the mesh's choice of peers, and no other part of the probes.
-target_sources(unit_alerting PRIVATE ${PROJECT_SOURCE_DIR}/probes/network/nodes/mesh.cpp)
-
-foreach(directory core/net core/async alerting/notify)
-  qw_tests(unit/${directory} IN unit_loop)
-endforeach()
-qw_test_program(unit_loop LINK qw_notify qw_loopback)
-
-qw_tests(unit/targets EXCEPT discovery IN unit_targets)
-foreach(directory targets/discovery alerting/evaluation host network)
-  qw_tests(unit/${directory} IN unit_targets)
-endforeach()
-qw_test_program(unit_targets LINK qw_export qw_members qw_loopback)
+qw_test_program(unit_core LINK qw_exposition qw_delayline qw_promql_scripts qw_kafka_recorded)
 
 qw_tests(unit/app EXCEPT commands systemd IN unit_app)
 qw_tests(unit/app/commands EXCEPT discover IN unit_app)
 qw_tests(unit/history/replay ALSO unit/history IN unit_app)
 qw_tests(unit/web EXCEPT pages IN unit_app)
-foreach(directory app/commands/discover app/systemd config)
+qw_tests(unit/alerting/rules ALSO unit/alerting/templates IN unit_app)
+foreach(directory app/commands/discover app/systemd config history/recording alerting/health peers)
   qw_tests(unit/${directory} IN unit_app)
 endforeach()
-qw_test_program(unit_app LINK qw_app_support qw_exposition qw_traces qw_on_call)
-qw_tests(unit/web/pages LINK qw_status qw_exposition)
+qw_test_program(unit_app LINK qw_simulator qw_app_support qw_exposition qw_traces qw_on_call)
 
-set(system_fixtures qw_scripted_http qw_kafka_recorded qw_probe_threads PkgConfig::PQ)
+qw_tests(unit/targets EXCEPT discovery IN unit_loop)
+foreach(directory core/net core/async alerting/notify alerting/evaluation targets/discovery probes host network)
+  qw_tests(unit/${directory} IN unit_loop)
+endforeach()
+qw_test_program(unit_loop LINK qw_loopback)
+
 qw_test_directories(directories unit/systems)
-list(REMOVE_ITEM directories unit/systems/postgres)
 foreach(directory IN LISTS directories)
   qw_tests(${directory} IN unit_systems)
 endforeach()
-qw_test_program(unit_systems LINK ${system_fixtures})
-
-# The full tier also runs these optimised (tests/run), so they share no program with the others.
-qw_tests(unit/alerting/rules ALSO unit/alerting/templates IN unit_rules)
-qw_tests(unit/history/recording IN unit_rules)
-qw_tests(unit/alerting/health IN unit_rules)
-qw_tests(unit/peers IN unit_rules)
-qw_test_program(unit_rules LINK qw_simulator)
-qw_tests(unit/signals LINK qw_signals)
-qw_tests(unit/probes LINK qw_probes qw_loopback)
-qw_tests(unit/systems/postgres LINK ${system_fixtures})
+qw_test_program(unit_systems LINK qw_scripted_http qw_kafka_recorded qw_probe_threads PkgConfig::PQ)
 
 # These programs contain both ends of their connections, so they can run in virtual time (support/cpp/virtual_time.hpp).
 add_library(qw_virtual_time OBJECT support/cpp/virtual_time.cpp)
@@ -87,7 +62,7 @@ target_link_libraries(qw_virtual_time INTERFACE ${CMAKE_DL_LIBS}) # for the test
 foreach(symbol _ZNSt6chrono3_V212steady_clock3nowEv epoll_wait poll nanosleep pthread_cond_clockwait)
   target_link_options(qw_virtual_time INTERFACE -Wl,--wrap=${symbol})
 endforeach()
-foreach(program unit_loop unit_probes unit_systems unit_systems_postgres unit_targets)
+foreach(program unit_loop unit_systems)
   target_link_libraries(${program} PRIVATE qw_virtual_time)
 endforeach()
 
@@ -110,7 +85,7 @@ add_subdirectory(fuzz)
 add_subdirectory(bench)
 
 # Each lab has its own namespaces, so tests with real servers run side by side.
-qw_test_library(qw_integration integration/support.cpp LINK qw_lab qw_on_call qw_notify qw_traces Boost::json)
+qw_test_library(qw_integration integration/support.cpp LINK qw_lab qw_on_call qw_traces Boost::json)
 qw_test_directories(directories integration)
 foreach(directory IN LISTS directories)
   qw_tests(${directory} TIMEOUT 600 IN integration_systems NEEDS delayline)
@@ -118,9 +93,9 @@ endforeach()
 qw_test_program(integration_systems LINK qw_integration qw_probe_threads)
 
 # Limits on CPU and wall time, which depend on the machine.
-qw_tests(bench/loop_hold OPTIMISED LINK qw_commands)
+qw_tests(bench/loop_hold OPTIMISED LINK qw_loop)
 target_sources(bench_loop_hold PRIVATE unit/app/support.cpp unit/web/metrics/exposition.cpp)
-qw_tests(deep/limits OPTIMISED LINK qw_commands)
+qw_tests(deep/limits OPTIMISED LINK qw_loop)
 target_sources(deep_limits PRIVATE bench/loop_hold/cost.cpp unit/app/support.cpp unit/web/metrics/exposition.cpp
   unit/web/pages/large_view.cpp unit/systems/kafka/scripted_kafka.cpp unit/systems/kafka/scripted_kafka_answers.cpp)
 
@@ -156,7 +131,7 @@ endif()
 qw_script_test(packaging/package packaging/package ${PROJECT_BINARY_DIR})
 qw_script_test(packaging/booted packaging/booted ${PROJECT_BINARY_DIR})
 qw_script_test(packaging/dependencies packaging/dependencies ${PROJECT_BINARY_DIR})
-qw_script_test(packaging/tarball packaging/tarball ${PROJECT_BINARY_DIR})
+qw_script_test(packaging/tarball packaging/tarball ${PROJECT_BINARY_DIR} NEEDS launcher)
 qw_script_test(packaging/compose packaging/compose $<TARGET_FILE:quorumwatch>)
 qw_script_test(packaging/workflows packaging/workflows)
 set_tests_properties(packaging.package PROPERTIES FIXTURES_SETUP package)

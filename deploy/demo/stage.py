@@ -91,8 +91,8 @@ def must(command: list[str]) -> None:
 
 
 def compile_all(command: list[str]) -> None:
-    """Prints the progress and the remaining time every 10 s, and the compiler's output if the build fails."""
-    started = last_report = time.monotonic()
+    """Prints the progress at most every 10 s, and the compiler's output if the build fails."""
+    last_report = time.monotonic()
     output: collections.deque[str] = collections.deque(maxlen=60)
     ninja = subprocess.Popen(command, cwd=demo.ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
     try:
@@ -101,9 +101,7 @@ def compile_all(command: list[str]) -> None:
             at = re.match(r"\[(\d+)/(\d+)\]", line)
             if at and time.monotonic() - last_report >= 10:
                 last_report = time.monotonic()
-                done, of = int(at[1]), int(at[2])
-                left = (last_report - started) / done * (of - done) / 60
-                step(f"built {done} of {of} units" + (f", about {left:.0f} min to go" if left > 1.5 else ""))
+                step(f"finished {at[1]} of {at[2]} build steps")
     except _Stop:
         ninja.terminate()
         raise

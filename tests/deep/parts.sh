@@ -151,7 +151,7 @@ deep_packages() {
   might "package formats" tests/deep/formats build/release
   might "upgrade from the previous release" tests/deep/upgrade build/release
   might "container image" tests/deep/image
-  might "Dockerfile" tests/deep/image --from-source=quick
+  might "Dockerfile" tests/deep/image --from-source=dev
 }
 
 deep_kubernetes() { might "the chart on real nodes" tests/deep/kubernetes; }

@@ -1,9 +1,9 @@
 # Our PromQL beside Prometheus': its own test scripts, and a differential fuzzer against the real server (README.md).
 set(sources fix_times.cpp memory_source.cpp script.cpp script_runner.cpp script_values.cpp)
 list(TRANSFORM sources PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
-qw_unity(qw_promql_scripts sources)
+qw_unity(qw_promql_scripts sources ${QW_PURE_UNIT_FILES})
 add_library(qw_promql_scripts STATIC ${sources})
-target_link_libraries(qw_promql_scripts PUBLIC qw_promql)
+target_link_libraries(qw_promql_scripts PUBLIC qw_pure)
 add_executable(promql_scripts promql_scripts.cpp)
 target_link_libraries(promql_scripts PRIVATE qw_promql_scripts)
 qw_test_code(promql_scripts)

@@ -7,9 +7,9 @@ add_custom_command(
 # Its own registry is linked before the library's, which then stays out.
 file(CONFIGURE OUTPUT ${toy}/toy_registry.cpp CONTENT "#define QW_PROBE_KINDS ${QW_PROBE_KINDS},kToy\n#include \"probes/registry.cpp\"\n")
 add_executable(quorumwatch_toy ${PROJECT_SOURCE_DIR}/daemon/main.cpp ${toy}/toy.cpp ${toy}/toy_registry.cpp)
-target_link_libraries(quorumwatch_toy PRIVATE qw_commands)
+target_link_libraries(quorumwatch_toy PRIVATE qw_loop)
 add_executable(unit_toy ${toy}/toy.cpp ${toy}/toy_test.cpp)
-target_link_libraries(unit_toy PRIVATE qw_probes GTest::gmock GTest::gtest GTest::gtest_main)
+target_link_libraries(unit_toy PRIVATE qw_loop GTest::gmock GTest::gtest GTest::gtest_main)
 qw_test_code(quorumwatch_toy)
 qw_test_code(unit_toy)
 add_test(NAME unit.toy COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/toy_system.py
