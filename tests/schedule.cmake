@@ -17,8 +17,7 @@ endfunction()
 
 # Only `tests/run deep` needs this data. The tokens' own tests compare the signer with AWS's libraries.
 schedule("^unit\\.probes\\.Sigv4\\.MatchesTheAwsTestSuite$" LABELS vectors)
-# Unoptimised, each of these takes over 15 s, and minutes under the sanitizers. The extended tests run them optimised,
-# if tests/run lists their directory.
+# Unoptimised, each of these takes over 15 s, and minutes under the sanitizers. The extended tests run them optimised.
 schedule("^unit\\..*\\.(PassesTheShippedFiles|TargetsAreSpreadEvenly|TenMillionStreams|WhereverTheFileWasCut)" LABELS slow TIMEOUT 900 COST 100)
 # Fewer cases would change what these assert, so they also run only optimised.
 schedule("^unit\\.alerting\\.causes\\.(GeneratedFaults\\.|MeshOfDaemons\\..*/500)|^unit\\.history\\.journal\\..*(OfALongTrouble|NeverTakeMoreThanTheirBound)"
@@ -27,11 +26,11 @@ schedule("^unit\\.signals\\.LossTruth\\.LossInBursts" LABELS slow COST 100)
 # These mostly wait, so they start first.
 schedule("^unit\\..*\\.(InShadowModeWhatPrometheusRaises|TheReportFollowsTheValue|DoNotResolveTheAlertsOfADeadTarget|NobodyWaitsForAServer)" COST 100)
 
-# These measure time, and run when no compiler does.
+# These measure time, and run after all other tests.
 schedule("^integration\\.[a-z]+\\.[A-Za-z/]+Timed\\.|^e2e\\.(alert_state|at_rest|hostile_targets|placement|report)$" LABELS timed)
 schedule("^bench\\." LABELS timed RUN_SERIAL ON)
 
-# These would double the time that CI spends on real servers. The full tier keeps a test of each system, of both demos, of the
+# These would double the time that the full tier spends on real servers. The full tier keeps a test of each system, of both demos, of the
 # runbooks and of the package. `tests/run deep extended` and `tests/run full NAME` run them.
 schedule("^e2e\\.(dashboards|demo|incident|maintenance|replaced_pods|runbooks_hardened|runbooks_secured|usual_mistakes)$" LABELS extended)
 schedule("^packaging\\.(apiserver|booted|dependencies|nodes|tarball)$|^integration\\..*\\.(events|managed)$" LABELS extended)
@@ -48,6 +47,8 @@ schedule("^e2e\\.dashboards\\.drawing$" PROCESSORS 3 COST 100)
 # A control plane and two nodes.
 schedule("^packaging\\.nodes$" PROCESSORS 2)
 # They first bootstrap a Debian tree.
-schedule("^packaging\\.(booted|dependencies)$" TIMEOUT 1800)
+schedule("^packaging\\.(booted|dependencies|service)$" TIMEOUT 1800)
+# The other tests of the package wait for this one.
+schedule("^packaging\\.(package|service)$" COST 200)
 # A demo keeps more than a core busy.
 schedule("^e2e\\.(dashboards|demo|incident|runbooks)$" PROCESSORS 5 COST 300 RESOURCE_LOCK demo)
