@@ -13,8 +13,8 @@ ROOT = os.path.realpath(os.path.join(HERE, "..", ".."))
 EXEMPT = "955eb6376fd8"
 # The latest release that is known to be published, with or without a tag.
 PUBLISHED = "0.7.0"
-# A later state of main that is known to be published. Advance it when clang-tidy takes too long.
-PUBLISHED_COMMIT = "732b9d3d"
+# A later state of main that is known to be published. Advance it when clang-tidy or the gate's live tests take too long.
+PUBLISHED_COMMIT = "067d9547"
 NOT_HERE = 77
 INCLUDE = re.compile(rb'^#include "(?:\w+/)*([\w.]+)"$', re.M)
 

@@ -59,11 +59,23 @@ def below(prefix, names):
     return {name for name in names if (name + ".").startswith(prefix + ".")}
 
 
+def pattern(names):
+    """For ctest. The names of scripts are complete, and those of programs are followed by a suite, which begins with a capital."""
+    return "^(" + "|".join(sorted(name.replace(".", "[.]") for name in names)) + ")($|[.][A-Z])" if names else ""
+
+
+def listed_tests(table, path, names):
+    """The tests in the first row of the table that matches the path, or None."""
+    for source, tests in table:
+        if found := re.match(source, path):
+            return set().union(*(below(prefix, names) for prefix in found.expand(tests).split()))
+    return None
+
+
 def for_path(path, names):
     """The tests of a file, or of a directory if the path ends with a slash."""
-    for pattern, tests in TESTS_OF_SOURCE:
-        if found := re.match(pattern, path):
-            return set().union(*(below(prefix, names) for prefix in found.expand(tests).split()))
+    if (listed := listed_tests(TESTS_OF_SOURCE, path, names)) is not None:
+        return listed
     path = re.sub(r"^daemon/", "tests/unit/", path)
     if not path.startswith("tests/"):
         return set()
@@ -130,9 +142,7 @@ def main():
         ("release", {name for name in chosen if not is_default(name)}),
     ):
         if names:
-            # The names of scripts are complete, and those of programs are followed by a suite, which begins with a capital.
-            pattern = "^(" + "|".join(sorted(name.replace(".", "[.]") for name in names)) + ")($|[.][A-Z])"
-            print(preset, pattern, *sorted(set().union(*(needs[name] for name in names))))
+            print(preset, pattern(names), *sorted(set().union(*(needs[name] for name in names))))
 
 
 if __name__ == "__main__":

@@ -91,6 +91,9 @@ tests() {
   fi
 }
 
+# has_tests DIRECTORY CTEST-ARGUMENTS...: whether the selection is not empty.
+has_tests() { [[ $(ctest --test-dir "$1" --show-only "${@:2}") != *"Total Tests: 0" ]]; }
+
 # beside COMMAND...: runs it in the background. `join` waits for it, and has its output and exit code.
 beside() {
   "$@" >"$reports/beside.log" 2>&1 &
@@ -102,11 +105,6 @@ join() {
   cat "$reports/beside.log"
   return $code
 }
-# when_idle COMMAND...: runs it on the CPU time that everything else leaves.
-when_idle() (
-  chrt --idle --pid 0 "$BASHPID" 2>/dev/null || renice -n 19 "$BASHPID" >/dev/null
-  time "$@"
-)
 
 # begin NAME: each tier keeps its own JUnit files.
 begin() {

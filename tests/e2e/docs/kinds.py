@@ -136,6 +136,7 @@ COMMANDS = [
     (r"dashboards/alerts/generate --program ", ByHand("it rewrites the rule files; the unit test FaultTemplates.AreInTheShippedFiles checks the result")),
     (r"tests/run$", Elsewhere("tests/fresh", "inside tests/run")),
     (r"tests/run (changed|etcd|fast|full|threads|deep)\b", ByHand("this is what runs the tests")),
+    (r"\.ci/run$", ByHand("this is what runs the tests")),
     (r"tests/repeat ", ByHand("it keeps all cores busy for many minutes")),
     (r"tests/fresh$", ByHand("half an hour, in a tree that it makes; it runs tests/run itself")),
     (r"deploy/build-package$", Elsewhere("tests/fresh", "deploy/build-package | tee")),
