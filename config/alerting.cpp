@@ -128,7 +128,7 @@ void alerting_section(Fields& fields, AlertingOptions& options) {
   fields.optional("watchdog", &options.watchdog,
                   "Whether to send QuorumwatchWatchdog, an alert that always fires. Its absence shows that "
                   "the alerting pipeline is broken. If this key is omitted, the alert is withheld from an "
-                  "Alertmanager whose configuration shows that no child route matches it.");
+                  "Alertmanager whose configuration shows that it has no route of its own.");
   options.watchdog_needs_route = !fields.is_set("watchdog");
 }
 

@@ -8,9 +8,12 @@
 #include <functional>
 #include <map>
 #include <utility>
+#include <vector>
 
 #include "config/alertmanager_routes.hpp"
 #include "config/target_template.hpp"
+#include "daemon/alerting/notify/alert_json.hpp"
+#include "daemon/core/model/alert_table.hpp"
 #include "probes/probe.hpp"
 
 namespace qw {
@@ -63,6 +66,20 @@ std::function<bool(const Labels&)> one_node_alerts(const config::Config& config)
   };
 }
 
+/// The labels of each built-in alert at each severity, as they are sent. The heartbeat's route matches none.
+std::vector<Labels> alerts_for_people(const notify::Options& options) {
+  std::vector<Labels> alerts;
+  for (const auto& alert : health::built_in_alerts()) {
+    if (alert.name == notify::kWatchdog) continue;
+    for (const auto* severity : {"info", "warning", "critical"}) {
+      Labels labels{
+          {"alertname", std::string(alert.name)}, {"instance", options.instance}, {"severity", severity}};
+      if (options.dress(labels)) alerts.push_back(std::move(labels));
+    }
+  }
+  return alerts;
+}
+
 }  // namespace
 
 Result<notify::Options> notify_options(const config::Config& config) {
@@ -75,7 +92,6 @@ Result<notify::Options> notify_options(const config::Config& config) {
   made.resend = alerting.resend_interval;
   made.group_label = alerting.group_label;
   made.watchdog = alerting.watchdog;
-  if (alerting.watchdog_needs_route) made.is_unrouted = config::is_unrouted;
   for (std::size_t i = 0; i < alerting.alertmanagers.size(); ++i) {
     auto to = endpoint(alerting.alertmanagers[i]);
     if (!to)
@@ -87,6 +103,11 @@ Result<notify::Options> notify_options(const config::Config& config) {
     auto rule = relabel_rule(alerting.relabel[i]);
     if (!rule) return std::unexpected(rule.error().within(fmt::format("alerting.relabel[{}]", i)));
     made.relabel.push_back(std::move(*rule));
+  }
+  if (alerting.watchdog_needs_route) {
+    made.is_unrouted = [others = alerts_for_people(made)](std::string_view routes, const Labels& heartbeat) {
+      return config::lacks_own_route(routes, heartbeat, others);
+    };
   }
   if (alerting.mode == "shadow") {
     auto watched = endpoint(alerting.prometheus);

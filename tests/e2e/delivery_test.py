@@ -86,8 +86,14 @@ class Delivery(unittest.TestCase):
     def held(self, name):
         return [alert["labels"] for alert in get_json(f"{self.url}/api/v2/alerts?filter=alertname={name}")]
 
-    def test_the_heartbeat_is_withheld_until_a_route_matches_it(self):
-        self.write_routes({"matchers": ["severity = critical"]}, {"match_re": {"alertname": "Watchdog"}})
+    def test_the_heartbeat_is_withheld_until_it_has_a_route_of_its_own(self):
+        self.write_routes(
+            {"matchers": ["severity = critical"]},
+            {"match_re": {"alertname": "Watchdog"}},
+            {"matchers": ["severity != warning"], "continue": True},
+            {"matchers": ['fault != ""'], "continue": True},
+            {},
+        )
         daemon = self.start_daemon(alerting={"resend_interval": "1s"})
         self.expect_status(daemon, "notifies nobody")
         alertmanager = self.start_alertmanager()
@@ -99,7 +105,8 @@ class Delivery(unittest.TestCase):
         until(lambda: "notifies nobody" not in self.status(daemon), PATIENCE, "the recovery")
         self.assertEqual((self.held(WATCHDOG), self.pager.received), ([], []))
 
-        self.write_routes({"matchers": ["{severity = none, alertname =~ .*Watchdog}"], "receiver": "switch"})
+        own = {"matchers": ["{severity = none, alertname =~ .*Watchdog}"], "receiver": "switch"}
+        self.write_routes({"matchers": ["severity != warning"], "routes": [own]})
         urllib.request.urlopen(self.url + "/-/reload", b"", timeout=PATIENCE).close()
         self.pager.notified("switch", alertname=WATCHDOG)
         self.assertNotIn("withheld", self.status(daemon))

@@ -20,7 +20,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   static_cast<void>(qw::notify::read_query_reply(body));
   static_cast<void>(qw::notify::read_receivers(body, {{"alertname", "A"}}));
   static_cast<void>(qw::notify::read_ungrouped(body, {{"alertname", "A"}}, "fault"));
-  static_cast<void>(
-      qw::config::is_unrouted(qw::notify::read_alertmanager_config(body), {{"alertname", "A"}}));
+  const qw::Labels other{{"alertname", "B"}};
+  static_cast<void>(qw::config::lacks_own_route(qw::notify::read_alertmanager_config(body),
+                                                {{"alertname", "A"}}, {&other, 1}));
   return 0;
 }

@@ -36,12 +36,12 @@ Task<void> HeartbeatRoute::refresh() {
   net::HttpRequest request("GET", endpoint_.url.path + "/api/v2/status");
   request.headers = endpoint_.headers();
   auto reply = co_await client_.exchange(std::move(request), clock_.steady() + endpoint_.timeout);
-  if (!reply || reply->status / 100 == 5) co_return;
+  if (!reply || reply->status != 200) co_return;
 
   auto job = [body = std::move(reply->body), options = options_, last = finding_] {
     const auto config = read_alertmanager_config(body);
     const auto hash = std::hash<std::string>()(config);
-    if (hash == last.config_hash) return last;
+    if (config.empty() || hash == last.config_hash) return last;
     return Finding{.config_hash = hash, .is_missing = options.is_unrouted(config, options.labels)};
   };
   auto reading = async::run(options_.pool, std::move(job), {.timeout = endpoint_.timeout});

@@ -28,7 +28,7 @@ class HeartbeatRoute {
   HeartbeatRoute(net::Net& net, const Clock& clock, HttpEndpoint endpoint, Options options);
 
   const Labels& labels() const { return options_.labels; }
-  /// Reads the configuration. After a timeout or a server error, the last result stays.
+  /// Reads the configuration. If the request fails, the last result stays.
   Task<void> refresh();
   /// False unless the configuration shows it.
   bool is_missing() const { return finding_.is_missing; }

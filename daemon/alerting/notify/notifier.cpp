@@ -183,7 +183,8 @@ std::string Notifier::heartbeat_note() const {
   }
   if (urls.empty()) return "";
   return fmt::format(
-      "The heartbeat {} is withheld from {}, where no route matches it. Route it to a dead man's switch, "
+      "The heartbeat {} is withheld from {}, where it has no route of its own. Route it to a dead man's "
+      "switch, "
       "which pages you if this daemon stops, or set alerting.watchdog to false.",
       kWatchdog, name_some(urls));
 }

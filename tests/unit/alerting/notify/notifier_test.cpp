@@ -43,6 +43,8 @@ class Sink {
       script.pop_front();
     } else if (!poison.empty() && request.body.contains(poison)) {
       reply.status = 400;
+    } else if (request.path.ends_with("/api/v2/status")) {
+      reply.status = routes_status;
     }
     if (reply.status == 200) taken.push_back(request.body);
     authorization = request.authorization;
@@ -67,6 +69,7 @@ class Sink {
 
   std::uint16_t port = 0;
   std::deque<unsigned> script;
+  unsigned routes_status = 200;
   std::string poison;  ///< a batch that holds this is refused
   std::vector<std::string> taken;
   std::string authorization, path;
@@ -190,6 +193,24 @@ TEST_F(NotifierTest, TheWatchdogIsSentIfTheRoutesCannotBeRead) {
   notifier.configure(made);
   until([&] { return first.took(kWatchdog); });
   EXPECT_EQ(notifier.heartbeat_note(), "");
+}
+
+TEST_F(NotifierTest, AFailedRequestForTheRoutesDoesNotReleaseTheWatchdog) {
+  auto made = options({first.endpoint()});
+  made.watchdog = true;
+  made.resend = 20ms;
+  made.is_unrouted = [](std::string_view config, const Labels&) { return !config.empty(); };
+  first.pages["/api/v2/status"] = R"({"config": {"original": "route: {}"}})";
+  notifier.configure(made);
+  until([&] { return !notifier.heartbeat_note().empty(); });
+
+  first.pages.clear();
+  for (const unsigned status : {429U, 403U, 503U, 200U}) {
+    first.routes_status = status;
+    const auto enough = first.requests + 6;
+    until([&] { return first.requests >= enough; });
+    EXPECT_FALSE(first.took(kWatchdog)) << status;
+  }
 }
 
 TEST_F(NotifierTest, AClockThatIsAnHourAheadIsFoundOutAndAllowedFor) {
