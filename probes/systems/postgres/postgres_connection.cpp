@@ -254,7 +254,7 @@ Task<TlsPreference::Outcome> PostgresConnection::log_in(std::string sslmode, std
   using Outcome = TlsPreference::Outcome;
   if (const auto ended = check_previous_login(); !ended) co_return Outcome{ended};
   const auto admitted = co_await limit_->admit(address, request_name(), deadline);
-  if (!admitted) co_return Outcome{admitted};
+  if (!admitted) co_return Outcome{std::unexpected(naming_stall(admitted.error()))};
   auto trust = login_.ca_file.empty() ? net::LibraryTrust() : net::LibraryTrust(login_.ca_file);
   auto login = login_;
   login.ca_file = trust.file();
@@ -274,7 +274,9 @@ Task<TlsPreference::Outcome> PostgresConnection::log_in(std::string sslmode, std
   }
   keep_receive_buffer_small(PQsocket(conn));
   const auto shaken = co_await shake_hands(handle, deadline);
-  if (!shaken) co_return Outcome{fail_at(step_, shaken.error()), depends_on_tls(*handle, shaken.error())};
+  ended_in_tls_ = !shaken && handle->negotiates_tls && handle->has_begun_tls;
+  if (!shaken)
+    co_return Outcome{fail_at(step_, naming_stall(shaken.error())), depends_on_tls(*handle, shaken.error())};
   step_ = ErrorStep::request;
   PQsetnonblocking(conn, 1);
   handle_ = std::move(handle);
@@ -282,8 +284,16 @@ Task<TlsPreference::Outcome> PostgresConnection::log_in(std::string sslmode, std
   co_return Outcome{};
 }
 
+Error PostgresConnection::naming_stall(const Error& error) const {
+  if (!ended_in_tls_ || error.kind() != ErrorKind::timeout) return error;
+  return error.reworded(
+      fmt::format("the server accepted TLS, but the handshake timed out: check the MTU of the path{}",
+                  tls_preference_ ? ", or set 'tls: false' to connect without encryption" : ""));
+}
+
 bool PostgresConnection::depends_on_tls(const Handle& handle, const Error& error) const {
-  if (error.kind() == ErrorKind::timeout) return handle.negotiates_tls && handle.has_begun_tls;
+  // A timeout does not show that TLS is unusable, and the server may request the password in clear text.
+  if (error.kind() == ErrorKind::timeout) return false;
   if (error.kind() == ErrorKind::canceled || error.kind() == ErrorKind::internal) return false;
   if (handle.negotiates_tls) return true;
   if (handle.with_tls && !handle.has_begun_tls) return false;

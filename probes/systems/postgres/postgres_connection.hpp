@@ -101,6 +101,7 @@ class PostgresConnection {
   Task<TlsPreference::Outcome> log_in(std::string sslmode, std::string address, std::string database,
                                       SteadyTime deadline);
   Result<void> check_previous_login() const;
+  Error naming_stall(const Error& error) const;
   bool depends_on_tls(const Handle& handle, const Error& error) const;
   Task<Result<void>> shake_hands(std::shared_ptr<Handle> handle, SteadyTime deadline);
   Task<Result<PostgresExchange>> exchange_once(PostgresStatements statements, SteadyTime deadline);
@@ -127,6 +128,7 @@ class PostgresConnection {
   std::weak_ptr<Handle> abandoned_;  ///< in a handshake that a thread has not done with
   SteadyTime opened_;
   std::string peer_;
+  bool ended_in_tls_ = false;            ///< the last login failed during the TLS handshake
   ErrorStep step_ = ErrorStep::unknown;  ///< that the newest connection has reached
   bool ended_in_order_ = false;
   bool keeps_session_ = false;

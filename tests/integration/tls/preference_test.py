@@ -121,7 +121,16 @@ class Preference(watching.Watching):
         self.postgres()
         self.admit("host all monitor all scram-sha-256")
         self.expect_plain_text_after("reset", 1)
-        self.expect_plain_text_after("stall", 2)
+
+    def test_postgres_with_a_stalled_handshake_keeps_the_password_secret(self):
+        self.postgres()
+        self.admit("host all monitor all password")
+        wiretap = self.connect(fault="stall")
+        daemon = self.start()
+        daemon.expect_text("the handshake timed out.*tls: false")
+        daemon.rounds(6)
+        self.assertGreater(wiretap.handshakes, 2)
+        self.assertNotIn(PASSWORD.encode(), wiretap.sent)
 
     def test_postgres_returns_to_tls_when_the_server_requires_it(self):
         self.postgres()
