@@ -42,7 +42,8 @@ endforeach()
 install(FILES ${runtime} DESTINATION lib/quorumwatch/gcc ${only_deb})
 install(FILES ${debian}/lintian-overrides DESTINATION share/lintian/overrides RENAME quorumwatch ${only_deb})
 # Not relative to $ORIGIN, which the loader ignores in a program with capabilities.
-set_target_properties(quorumwatch PROPERTIES INSTALL_RPATH /usr/lib/quorumwatch/gcc)
+# The built program has it too. Otherwise, CMake reserves its space with empty entries, which name the working directory.
+set_target_properties(quorumwatch PROPERTIES INSTALL_RPATH /usr/lib/quorumwatch/gcc BUILD_WITH_INSTALL_RPATH ON)
 
 file(READ ${debian}/description description)
 set(CPACK_GENERATOR DEB)
