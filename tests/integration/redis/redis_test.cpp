@@ -73,6 +73,18 @@ double config_epoch(const lab::Node& sentinel) {
   return std::regex_search(master, found, std::regex("config-epoch\n([0-9]+)")) ? std::stod(found[1]) : -1;
 }
 
+/// Returns when the Sentinel has completed one failover. Its OK does not promise that: it aborts the failover
+/// if the replicas are slow to respond at that moment.
+void fail_over(WatchedTarget& watched, const lab::Node& sentinel) {
+  const double epoch = config_epoch(sentinel);
+  watched.until([&](const Round&) {
+    if (cli(sentinel, "sentinel master mymaster").contains("failover_in_progress")) return false;
+    if (config_epoch(sentinel) > epoch) return true;
+    cli(sentinel, "sentinel failover mymaster");
+    return false;
+  });
+}
+
 bool leads(const lab::Node& node) {
   return cli(node, "role").starts_with("master");
 }
@@ -164,8 +176,7 @@ TEST_P(RedisWriteCheck, PlannedFailOversPageNobody) {
   const double before = elections(watched.until(is_healthy));
   constexpr int kFailOvers = 4;
   for (int i = 1; i <= kFailOvers && !HasFailure(); ++i) {
-    watched.until(
-        [&](const Round&) { return cli(lab.node("sentinel-1"), "sentinel failover mymaster") == "OK\n"; });
+    fail_over(watched, lab.node("sentinel-1"));
     watched.until([&](const Round& round) { return elections(round) == before + i && is_healthy(round); });
   }
   EXPECT_EQ(value(watched.round(), "quorumwatch_leader_elections_total", "cause", "unplanned"), 0);
@@ -276,7 +287,7 @@ TEST(Redis, CountsOneElectionThoughTheSentinelsHadOthersMeanwhile) {
     others += cli(sentinel, "sentinel failover other").starts_with("OK") ? 1 : 0;
     return others == 2;
   });
-  watched.until([&](const Round&) { return cli(sentinel, "sentinel failover mymaster") == "OK\n"; });
+  fail_over(watched, sentinel);
   const Round after =
       watched.until([&](const Round& round) { return elections(round) > before && is_healthy(round); });
   EXPECT_EQ(elections(after), before + 1);
