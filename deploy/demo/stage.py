@@ -73,7 +73,7 @@ def build(packages: str) -> None:
     """Servers are fetched during the build. If Kafka's jars are unavailable, kafka_part reports it."""
     step("installing packages")
     must(["tests/packages", "build", packages])
-    step("building the daemon (about 8 minutes on two cores the first time)")
+    step("building the daemon (about 10 minutes on two cores the first time)")
     must(["cmake", "--preset", os.path.basename(demo.BUILD), "--log-level=WARNING"])
     fetch, targets = 'tests/packages "$0"', ["quorumwatch"]
     if packages != "loopback-demo":
