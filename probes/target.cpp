@@ -375,6 +375,7 @@ void Target::finish(Round& round) {
   const bool judged = round.success || !round.facts->unanswered.empty();
   if (judged) judgement_.report(round.finished, samples_);
   if (round.success) round.partitions = judgement_.take_partitions();
+  if (judged) round.requests = judgement_.requests();
   if (judged) judgement_.add_readings(round.facts->readings);
   add_readings(round.facts->readings, samples_);
   if (round.success) judgement_.add_gaps(round.facts->warnings);

@@ -59,6 +59,7 @@ class Judgement {
   void add_gaps(std::vector<Warning>& into) const;
   /// Of the consumers that this round has listed, sorted by key. After report().
   std::vector<ConsumerActivity> consumers() const;
+  const std::vector<RequestEvidence>& requests() const { return service_.evidence(); }
   /// For Round::partitions. Call it once after report().
   std::vector<ConsumerPartitions> take_partitions() { return consumer_lag_.take_partitions(); }
 

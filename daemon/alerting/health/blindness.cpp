@@ -140,8 +140,7 @@ const Problem* Blindness::judge(Survey& survey, Subject& target, const causes::C
   }
   const bool is_undecided = awaits_other_targets(survey.round(), is_isolated);
   for (auto& problem : survey.found()) {
-    // A server that refuses the requests for one of its databases has responded.
-    if (!problem.code->inferred || problem.is_partial) continue;
+    if (!problem.code->inferred) continue;
     problem.awaits_diagnosis = is_undecided;
     if (is_blind) problem.impact = Impact::blind;
   }

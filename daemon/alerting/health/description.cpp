@@ -74,6 +74,8 @@ std::string describe_problem(const Episode& episode, const Problem& problem,
   }
   if (state == State::unknown && problem.doubt == Doubt::remains) {
     text += " The consumer's status has changed since, but its backlog has not shrunk.";
+  } else if (state == State::unknown && problem.doubt == Doubt::idle) {
+    text += " No failing request is observed any more, but none has been seen to succeed.";
   } else if (problem.state == State::unknown && problem.doubt == Doubt::worse) {
     text += " The problem has since become worse.";
   } else if (state == State::unknown && problem.code->period == 0) {

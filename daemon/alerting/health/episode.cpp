@@ -67,9 +67,14 @@ bool counts_occurrences(const Problem& problem) {
           problem.labels.get("topic").empty() && problem.labels.get("slot").empty());
 }
 
+/// The cluster responds, and may never show more.
+bool has_lost_symptom(const Problem& problem) {
+  return problem.doubt == Doubt::remains || problem.doubt == Doubt::idle;
+}
+
 void count_unknown_time(Episode& episode, Problem& problem, double elapsed) {
   if (problem.doubt == Doubt::warm_up && problem.warmed_up) *problem.warmed_up += elapsed;
-  if (problem.doubt != Doubt::member_down && problem.doubt != Doubt::remains) return;
+  if (problem.doubt != Doubt::member_down && !has_lost_symptom(problem)) return;
   const bool is_announced = problem.unconfirmed >= kAnnouncedAfter;
   problem.unconfirmed += elapsed;
   // A long probe interval must not skip the announcement.
@@ -78,11 +83,9 @@ void count_unknown_time(Episode& episode, Problem& problem, double elapsed) {
   if (will_end_without_evidence(problem)) episode.stay = std::max(episode.stay, kMaxCalm);
 }
 
-/// The page about a member that stays down is not endless, and neither is that of a stall whose symptom is
-/// gone.
+/// The page about a member that stays down is not endless, and neither is an alert whose symptom is gone.
 bool is_bounded(const Problem& problem) {
-  return problem.severity == Severity::critical || problem.code->has_timers_of_page() ||
-         problem.doubt == Doubt::remains;
+  return problem.severity == Severity::critical || problem.code->has_timers_of_page() || has_lost_symptom(problem);
 }
 bool is_given_up(const Problem& problem) {
   return is_bounded(problem) && problem.unconfirmed >= seconds(kLongestUnknown);
@@ -235,6 +238,21 @@ void apply_judgement(Problem& problem, const Episodes& all, const Step& step, co
   if (judgement.state == State::healthy || is_given_up(problem)) problem.state = State::healthy;
   // The warnings that it implies must not keep the page.
   if (is_given_up(problem)) problem.is_headline = false;
+}
+
+/// A headline stands for the other symptoms of its outage, so it has not recovered while one of them is idle.
+/// It then counts the same time, and ends without evidence too.
+void share_doubt_with_headline(Episode& episode) {
+  const auto idle = std::ranges::find_if(episode.problems, [](const Problem& problem) {
+    return problem.state == State::unknown && problem.doubt == Doubt::idle && !is_reported(problem);
+  });
+  if (idle == episode.problems.end() || std::ranges::any_of(episode.problems, is_observed)) return;
+  for (auto& headline : episode.problems) {
+    if (!headline.is_headline || !has_recovered(headline) || !stands_for(headline, *idle)) continue;
+    headline.state = State::unknown;
+    headline.doubt = Doubt::idle;
+    headline.unconfirmed = idle->unconfirmed;
+  }
 }
 
 /// A repair must not start an alert. Only the warning about a recurring problem may start between two
@@ -445,8 +463,7 @@ Labels identity_of(const Problem& problem) {
 Episodes::key_type episode_key(const Problem& problem) {
   const auto group = problem.code->group;
   if (group == Group::cause || group == Group::consumer) return {group, identity_of(problem)};
-  // The time for which a part has failed must not count for the whole.
-  if (group != Group::none && !problem.is_partial)
+  if (group != Group::none)
     return {group, Labels{{"scope", std::string(problem.labels.get("scope"))}}};
   auto labels = identity_of(problem);
   labels.set("code", problem.code->name);
@@ -464,6 +481,7 @@ void advance(Episodes& episodes, Step step, const Policy& policy) {
       if (problem.state == State::unknown) apply_judgement(problem, episodes, step, policy);
       withdraw_if_unsent(problem, policy);
     }
+    share_doubt_with_headline(episode);
     remove_ended(episode, policy);
   }
   std::erase_if(episodes, [](const auto& entry) {

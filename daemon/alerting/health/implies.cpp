@@ -113,7 +113,6 @@ bool implies(const Code& reported, const Code& other) {
 }
 
 bool stands_for(const Problem& reported, const Problem& other) {
-  if (reported.is_partial && !other.is_partial) return false;
   return &reported == &other || implies(*reported.code, *other.code);
 }
 

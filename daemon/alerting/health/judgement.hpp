@@ -10,6 +10,8 @@ Judgement judge_open_problem(const Problem& open, Survey& survey);
 
 // Each of these is in the file of its finder.
 Judgement judge_outage(const Problem& open, Survey& survey);
+Judgement judge_member_requests(const Problem& open, Survey& survey);
+Judgement judge_backend(const Problem& open, Survey& survey);
 Judgement judge_split(const Problem& open, Survey& survey);
 Judgement judge_isolated_leader(const Problem& open, Survey& survey);
 Judgement judge_replica_lag(const Problem& open, Survey& survey);

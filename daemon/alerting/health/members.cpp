@@ -9,6 +9,7 @@
 #include "daemon/core/base/words.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/visibility.hpp"
+#include "daemon/alerting/health/failed_requests.hpp"
 
 namespace qw::health {
 namespace {
@@ -303,6 +304,7 @@ void find_failing_member_requests(Survey& survey) {
         operation == "read" ? ProblemCode::member_reads_failing : ProblemCode::member_writes_failing, sample,
         text + ".");
     problem.entry.statement = text;
+    note_failed_requests(problem, survey);
     problem.first_step =
         step_for_failing_requests(survey, operation == "read" ? Operation::read : Operation::write, member);
   }
@@ -317,6 +319,10 @@ void find_member_problems(Survey& survey, Memory& memory) {
   find_broken_links(survey);
   find_quorums_at_risk(survey);
   find_members_out_of_service(survey);
+}
+
+Judgement judge_member_requests(const Problem& open, Survey& survey) {
+  return unless_idle(judge_by_sample(open, survey), open, survey);
 }
 
 }  // namespace qw::health

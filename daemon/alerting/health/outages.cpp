@@ -14,6 +14,7 @@
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/visibility.hpp"
+#include "daemon/alerting/health/failed_requests.hpp"
 
 namespace qw::health {
 namespace {
@@ -297,7 +298,9 @@ void find_hanging_commits(Survey& survey) {
           fmt::format("on {}, {}.{}{}", survey.with_host(member), sample->series->family->fault.text,
                       survey.reason("Reason:", name, member),
                       sentence(survey.names(unlinked), "is not replicating", "are not replicating"));
-      advise(survey.add(ProblemCode::commits_hang, sample, text),
+      auto& problem = survey.add(ProblemCode::commits_hang, sample, text);
+      note_hanging_commits(problem, survey);
+      advise(problem,
              unlinked.empty() && survey.down().names.empty()
                  ? "Check the disks of the primary and the other members, and whether a backup locks them."
                  : "Bring back the members that are not replicating, or end a backup that locks them.");
@@ -383,16 +386,6 @@ void find_unavailable_shards(Survey& survey) {
   }
 }
 
-bool only_parts_refuse_reads(const Facts& facts) {
-  bool any = false;
-  for (const auto& result : facts.service) {
-    if (result.operation != Operation::read || result.outcome < ServiceOutcome::refused) continue;
-    if (!result.partial && result.essential) return false;
-    any = any || result.partial;
-  }
-  return any;
-}
-
 /// One sentence for each different error.
 std::string quote_request_errors(Survey& survey, std::string_view operation) {
   constexpr std::size_t kMaxErrors = 3;
@@ -419,7 +412,7 @@ void find_failing_requests(Survey& survey, std::string_view operation) {
     problem.figures = {duration};
     problem.entry.statement = fmt::format("{}s fail{}", operation, survey.detail(*sample));
     problem.lasted = sample->value;
-    problem.is_partial = !is_write && only_parts_refuse_reads(*survey.round().facts);
+    note_failed_requests(problem, survey);
   }
 }
 
@@ -528,10 +521,7 @@ Judgement judge_outage(const Problem& open, Survey& survey) {
     return {State::unknown};
   if (!is_served && has_lost_permission(open, survey) && survey.select(open.metric).empty())
     return {State::unknown};
-  // The failure has spread to the whole cluster.
-  if (open.is_partial && !survey.select(metric::kServiceOutageSeconds, "operation", "read").empty())
-    return {State::unknown};
-  return {has_working_leader(open, survey) ? State::healthy : state_of_subject(open, survey)};
+  return unless_idle({has_working_leader(open, survey) ? State::healthy : state_of_subject(open, survey)}, open, survey);
 }
 
 }  // namespace qw::health

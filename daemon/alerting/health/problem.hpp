@@ -41,6 +41,7 @@ enum class Doubt : std::uint8_t {
   member_down,  ///< the cluster responds, but the member that could show the subject is down
   warm_up,      ///< the signals of a new probe cannot show the problem yet
   remains,      ///< the symptom is gone, but the backlog behind it has not shrunk
+  idle,         ///< no request fails any more, but none has completed
   worse,        ///< its finder reports a worse form of the problem instead
 };
 struct Judgement {
@@ -176,7 +177,8 @@ struct Problem {
   std::optional<double> backlog = {};  ///< the messages of a stalled consumer
   /// The harm has built up within this many seconds, so an earlier occurrence has left nothing behind.
   std::optional<double> built_up_in = {};
-  bool is_partial = false;  ///< only a part of the server fails, such as one database
+  /// The requests whose failure showed the problem, by member and RequestEvidence::kind.
+  std::set<std::pair<std::string, std::string>> failed_requests = {};
 
   // Set by the verdict.
   /// Sentences about the members that are not healthy in the latest round, even if the problem is unknown.
@@ -197,7 +199,7 @@ struct Problem {
   double pending_for = 0;    ///< the seconds of its hold that have passed
   bool is_headline = false;  ///< it stays reported until all problems that it implies have ended
   double absent = 0;         ///< seconds since it was last observed
-  /// Seconds since it was observed in which its member was down, or its backlog remained.
+  /// Seconds since it was observed in which its member was down or idle, or its backlog remained.
   double unconfirmed = 0;
   /// If it has not been observed since the probe was created: for how many seconds that probe has seen its
   /// subject.

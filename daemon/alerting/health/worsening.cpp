@@ -15,7 +15,7 @@ constexpr double kDoubling = 1.99;
 constexpr double kLastingDoubling = 30;
 
 bool is_outage_of_whole(const Problem& problem) {
-  return problem.code->group == Group::service && problem.labels.get("scope").empty() && !problem.is_partial;
+  return problem.code->group == Group::service && problem.labels.get("scope").empty();
 }
 
 /// The value of the label if `problem` is worse in kind, and its page would share a group with that of
@@ -24,7 +24,7 @@ std::string_view worse_kind(const Problem& problem, const Problem& lesser) {
   using enum ProblemCode;
   const auto id = lesser.code->id;
   if (is_outage_of_whole(problem) &&
-      (lesser.is_partial || id == target_unobserved || id == shard_alarm_active))
+      (id == target_unobserved || id == shard_alarm_active))
     return "outage";
   return problem.code->id == partitions_leaderless && id == under_min_isr ? "offline" : "";
 }

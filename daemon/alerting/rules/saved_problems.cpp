@@ -28,6 +28,12 @@ std::string print_targets(const std::vector<TargetId>& targets) {
   return out;
 }
 
+std::string print_requests(const health::Problem& problem) {
+  std::string out;
+  for (const auto& [member, kind] : problem.failed_requests) out += fmt::format("{}\t{}\n", member, kind);
+  return out;
+}
+
 ActiveAlert pack_problem(const health::Episode& episode, const health::Problem& problem, Millis now) {
   const auto millis = [](double seconds) { return std::to_string(std::llround(seconds * 1000)); };
   ActiveAlert out;
@@ -59,7 +65,7 @@ ActiveAlert pack_problem(const health::Episode& episode, const health::Problem& 
                      {"stay", millis(episode.stay)},
                      {"unconfirmed", millis(problem.unconfirmed)},
                      {"precision", problem.precision},
-                     {"partial", problem.is_partial ? "1" : ""},
+                     {"failed_requests", print_requests(problem)},
                      {"worsened", fmt::to_string(fmt::join(problem.notified.alerts, ","))},
                      {"notified_extent", millis(problem.notified.extent)},
                      {"notified_ago", millis(problem.notified.ago)},
@@ -132,7 +138,10 @@ health::Episode unpack_problem(const ActiveAlert& alert) {
   problem.lasted = duration("lasted");
   problem.unconfirmed = duration("unconfirmed");
   problem.precision = fields.get("precision");
-  problem.is_partial = !fields.get("partial").empty();
+  for (const auto line : split(fields.get("failed_requests"), '\n')) {
+    if (const auto tab = line.find('\t'); tab != std::string_view::npos)
+      problem.failed_requests.emplace(line.substr(0, tab), line.substr(tab + 1));
+  }
   problem.notified = {.extent = duration("notified_extent"), .ago = duration("notified_ago")};
   if (const auto alerts = split(fields.get("worsened"), ','); !alerts.empty())
     problem.notified.alerts.assign(alerts.begin(), alerts.end());

@@ -10,6 +10,7 @@
 #include "daemon/core/model/consumer_partitions.hpp"
 #include "daemon/core/model/page_layout.hpp"
 #include "daemon/core/model/round_facts.hpp"
+#include "daemon/core/model/request_evidence.hpp"
 
 namespace qw {
 
@@ -56,6 +57,7 @@ struct Round {
   std::shared_ptr<const Risks> risks = nullptr;     ///< from the latest round that listed them
   std::vector<ConsumerActivity> consumers = {};     ///< by key; empty if the round defers the listing
   std::vector<ConsumerPartitions> partitions = {};  ///< by key; only of consumers that lag or are unhealthy
+  std::vector<RequestEvidence> requests = {};
 };
 using RoundPtr = std::shared_ptr<const Round>;
 

@@ -38,7 +38,6 @@ struct ServiceResult {
   bool essential = false;
   std::string reason = {};  ///< for people; quotes the server, with secrets masked
   DiskFault disk = DiskFault::none;
-  bool partial = false;  ///< only a part of the server refuses, such as one database
   /// The daemon's new connections do not reach the server. The cause, such as a firewall, may spare local
   /// clients.
   bool blocked = false;
@@ -46,6 +45,8 @@ struct ServiceResult {
   bool limited = false;
   /// Routine work causes this state for a short time, so it is an outage only after a minute.
   bool may_be_routine = false;
+  /// Set if the failure shows only while clients try: the `what` of the PendingWork that shows its end.
+  std::string ended_by = {};
 };
 
 /// Requests that wait inside a server. They are stalled if `progress` stands still.
@@ -63,6 +64,10 @@ struct PendingWork {
   /// only after several have waited for a minute. Do not count clients that wait for a row lock.
   bool may_be_routine = false;
   bool limited = false;  ///< as in ServiceResult
+  /// The requests can stop waiting without completing, as when clients give up. Report such work whenever it
+  /// was read, even if nothing waits, because only `progress` or `is_unblocked` ends its stall.
+  bool needs_progress = false;
+  bool is_unblocked = false;  ///< the server states that nothing would hold up a new request
 };
 
 /// Running totals of the writes that a server has refused because of its own state, and of those that it has
@@ -76,6 +81,7 @@ struct WriteCounts {
   std::uint64_t refused = 0;
   /// In any unit. Unless it is known to stand still, the refusals are limited (see ServiceResult).
   std::optional<std::uint64_t> completed = std::nullopt;
+  bool limited = false;  ///< writes may complete that `completed` does not count
 };
 
 /// A member has discarded writes that it had acknowledged, as in a rollback.

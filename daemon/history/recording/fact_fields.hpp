@@ -691,10 +691,10 @@ void fields(auto& io, Is<ServiceResult> auto& x) {
   io("essential", x.essential);
   io.text("reason", x.reason, Text::other);
   io("disk", x.disk);
-  io("partial", x.partial);
   io("blocked", x.blocked);
   io("limited", x.limited);
   io("may_be_routine", x.may_be_routine);
+  io.text("ended_by", x.ended_by, Text::other);
 }
 
 void fields(auto& io, Is<PendingWork> auto& x) {
@@ -708,6 +708,8 @@ void fields(auto& io, Is<PendingWork> auto& x) {
   io("on_disk", x.on_disk);
   io("may_be_routine", x.may_be_routine);
   io("limited", x.limited);
+  io("needs_progress", x.needs_progress);
+  io("is_unblocked", x.is_unblocked);
 }
 
 void fields(auto& io, Is<WriteCounts> auto& x) {
@@ -717,6 +719,7 @@ void fields(auto& io, Is<WriteCounts> auto& x) {
   io.text("what", x.what, Text::other);
   io("refused", x.refused);
   io("completed", x.completed);
+  io("limited", x.limited);
 }
 
 void fields(auto& io, Is<DiscardedWrites> auto& x) {

@@ -1,6 +1,7 @@
 #pragma once
 #include <string>
 #include <vector>
+#include <set>
 
 #include "probes/common/service/read_check.hpp"
 
@@ -18,6 +19,7 @@ class PeriodicEvidence {
 
  private:
   ReadCheck schedule_;
+  std::set<std::string> refusing_;  ///< the members whose last reply showed a refusal
 };
 
 }  // namespace qw::probes

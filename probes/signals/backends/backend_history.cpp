@@ -14,6 +14,7 @@ namespace qw::signals {
 namespace {
 
 constexpr Nanoseconds kRatioHolds = std::chrono::minutes(5);
+constexpr Nanoseconds kFailuresHold = std::chrono::minutes(15);
 constexpr std::uint64_t kFewestAnswers = 20;
 /// A connection that has not failed by then is established.
 constexpr Nanoseconds kConnectRetries = std::chrono::seconds(30);
@@ -63,7 +64,9 @@ void BackendHistory::evaluate(const ProxyBackend& backend, std::vector<Reading>&
   }
 
   const auto add = [&](const MetricFamily& family, const Ratio& ratio, std::string detail) {
-    if (ratio.value && now - ratio.taken < kRatioHolds)
+    // A plain rule reads the failures, and its warning must not end soon after the clients have given up.
+    const bool is_warning = &ratio == &failures_ && ratio.value > 0.5;
+    if (ratio.value && now - ratio.taken < (is_warning ? kFailuresHold : kRatioHolds))
       out.push_back(backend_reading(family, backend, *ratio.value, std::move(detail)));
   };
   add(kBackendImbalance, load_,

@@ -33,7 +33,7 @@ void Refusals::update(Counter& counter, const WriteCounts& counts) {
   const bool has_paused = (has_risen ? before.asked.received : now) - counter.all.last > kLongestRefusalPause;
   if (has_paused || counts.refused < before.refused) counter.all = counter.since_completion = {};
 
-  const bool may_have_completed = !counts.completed || counts.completed != before.completed;
+  const bool may_have_completed = counts.limited || !counts.completed || counts.completed != before.completed;
   if (may_have_completed) counter.since_completion = {};
   if (!has_risen) return;
   counter.all.add(now);
@@ -59,7 +59,8 @@ std::vector<ServiceResult> Refusals::observe(const Facts& facts) {
                        .reported = true,
                        .essential = counts.essential,
                        .reason = is_total ? counts.what + ", and none completes" : counts.what,
-                       .limited = !is_total});
+                       .limited = !is_total,
+.ended_by = counts.completed ? counts.what : ""});
   }
   std::erase_if(counters_,
                 [now](const auto& entry) { return now - entry.second.last.asked.received > kCounterKept; });

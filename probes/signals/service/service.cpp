@@ -101,6 +101,7 @@ std::optional<ServiceResult> Service::find_total_outage(const Facts& facts) {
 void Service::observe(const Facts& facts) {
   readings_.clear();
   limited_.clear();
+  progress_.observe(facts);
   const auto stalled = stalls_.observe(facts);
   for (auto& [key, state] : states_) {
     if (!state.failure) continue;
@@ -146,6 +147,7 @@ void Service::observe(const Facts& facts) {
 }
 
 void Service::add_failure(const ServiceResult& result, Nanoseconds limit, int rank) {
+  progress_.add_failure(result);
   const Key key(result.operation, result.member);
   if (result.limited) {
     if (limited_.size() < kMaxServiceStates) limited_.try_emplace(key, sanitize(result.reason, 300));

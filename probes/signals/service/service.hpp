@@ -8,6 +8,7 @@
 #include "daemon/core/model/facts.hpp"
 #include "probes/signals/service/refusals.hpp"
 #include "probes/signals/service/stalls.hpp"
+#include "probes/signals/service/request_progress.hpp"
 
 namespace qw::signals {
 
@@ -19,6 +20,7 @@ class Service {
   void report(Samples& out) const;
   /// The failures, with their reasons.
   const std::vector<Reading>& readings() const { return readings_; }
+  const std::vector<RequestEvidence>& evidence() const { return progress_.evidence(); }
 
  private:
   struct Failure {
@@ -49,6 +51,7 @@ class Service {
 
   Stalls stalls_;
   Refusals refusals_;
+  RequestProgress progress_;
   bool checks_writes_ = false;  ///< the write check has reached a member
   std::map<Key, State> states_;
   std::map<Key, std::string> limited_;  ///< the reasons of this round's limited failures

@@ -43,7 +43,8 @@ std::vector<ServiceResult> Stalls::observe(const Facts& facts) {
                        .reason = fmt::format("{}, and none completes", work.what),
                        .disk = work.on_disk ? DiskFault::stalled : DiskFault::none,
                        .limited = work.limited,
-                       .may_be_routine = work.may_be_routine});
+                       .may_be_routine = work.may_be_routine,
+.ended_by = work.needs_progress ? work.what : ""});
   }
   return stalled;
 }

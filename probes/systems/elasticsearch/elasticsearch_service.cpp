@@ -79,24 +79,23 @@ void add_node_evidence(std::span<const Answer<Status>* const> answers,
 
   for (const auto* answer : answers) {
     add_queues(*answer, into);
-    const auto add = [&](std::string what, std::uint64_t refused, std::optional<std::uint64_t> completed) {
+    const auto add = [&](std::string what, std::uint64_t refused, std::uint64_t completed, bool limited) {
       into.write_counts.push_back({.member = answer->member,
                                    .asked = answer->times,
                                    .essential = true,
                                    .what = std::move(what),
                                    .refused = refused,
-                                   .completed = sees_all_writes ? completed : std::nullopt});
+                                   .completed = completed,
+                                   .limited = limited || !sees_all_writes});
     };
     const auto& node = answer->state.node;
-    if (node.pressure_rejections > 0U)
-      add("indexing pressure rejects writes", *node.pressure_rejections, writes);
+    if (node.pressure_rejections) add("indexing pressure rejects writes", *node.pressure_rejections, writes, false);
     if (!node.pressure_rejections) into.traits.observes_writes = false;
     // A full queue that does not move is already reported as waiting work.
-    if (node.writes.rejected > 0)
-      add("the write thread pool rejects writes", node.writes.rejected, std::nullopt);
+    add("the write thread pool rejects writes", node.writes.rejected, writes, true);
     // The breaker rejects any kind of request while the heap is full.
-    if (node.breaker_trips > 0U)
-      add("the parent circuit breaker rejects requests", *node.breaker_trips, writes + searches);
+    if (node.breaker_trips)
+      add("the parent circuit breaker rejects requests", *node.breaker_trips, writes + searches, false);
   }
 }
 

@@ -22,25 +22,6 @@ bool lacks_majority(const wire::mongodb::Hello& hello) {
          (hello.applied->timestamp >> 32U) > (hello.committed->timestamp >> 32U) + kLongestCommitSeconds;
 }
 
-/// If the default is w: 1, hanging commits harm only the clients that request a majority.
-void add_majority_writers(const MongoReport& report, const wire::mongodb::WriteActivity& now, Facts& into) {
-  const auto committed = report.hello.committed.value_or(wire::mongodb::OpTime()).timestamp;
-  into.write_counts.push_back({.member = report.member,
-                               .asked = report.activity_times,
-                               .essential = true,
-                               .what = "writes that request a majority time out",
-                               .refused = now.replication_timeouts,
-                               .completed = committed});
-  if (now.awaiting_replication <= kOwnMajorityWriters) return;
-  into.pending_work.push_back({.member = report.member,
-                               .asked = report.activity_times,
-                               .essential = true,
-                               .what = "writes wait for the majority that they request",
-                               .waiting = now.awaiting_replication,
-                               .progress = std::to_string(committed),
-                               .may_be_routine = true});
-}
-
 }  // namespace
 
 void MongoFailingWrites::observe(const MongoReport& report, Facts& into) {
@@ -56,17 +37,39 @@ void MongoFailingWrites::observe(const MongoReport& report, Facts& into) {
 
   add_queue(report, now, into);
   add_block(report, now, into);
-  if (awaits_majority) add_majority_writers(report, now, into);
+  add_majority_writers(report, now, awaits_majority, into);
   is_suspected_ = awaits_majority || now.is_blocked || now.queued > 1;
   last_ = now;
 }
 
+/// If the default is w: 1, hanging commits harm only the clients that request a majority. At other times, a
+/// timeout is the application's own.
+void MongoFailingWrites::add_majority_writers(const MongoReport& report, const wire::mongodb::WriteActivity& now,
+                                              bool awaits_majority, Facts& into) {
+  if (!report.hello.committed) return;
+  const auto committed = report.hello.committed->timestamp;
+  if (awaits_majority && last_)
+    majority_timeouts_ += now.replication_timeouts - std::min(now.replication_timeouts, last_->replication_timeouts);
+  into.write_counts.push_back({.member = report.member,
+                               .asked = report.activity_times,
+                               .essential = true,
+                               .what = "writes that request a majority time out",
+                               .refused = majority_timeouts_,
+                               .completed = committed});
+  const bool clients_wait = awaits_majority && now.awaiting_replication > kOwnMajorityWriters;
+  into.pending_work.push_back({.member = report.member,
+                               .asked = report.activity_times,
+                               .essential = true,
+                               .what = "writes wait for the majority that they request",
+                               .waiting = clients_wait ? now.awaiting_replication : 0,
+                               .progress = std::to_string(committed),
+                               .may_be_routine = true,
+                               .needs_progress = true});
+}
+
 void MongoFailingWrites::add_queue(const MongoReport& report, const wire::mongodb::WriteActivity& now,
                                    Facts& into) {
-  if (now.queued == 0) {
-    started_before_queue_ = now.started;
-    return;
-  }
+  if (now.queued == 0) started_before_queue_ = now.started;
   // The server's own jobs also queue behind a backup's lock, but they start no write command.
   const auto clients = std::min(now.queued, now.started - started_before_queue_.value_or(0));
   // Writes that exceed their time limit count as finished, but do not advance the oplog.
@@ -77,7 +80,8 @@ void MongoFailingWrites::add_queue(const MongoReport& report, const wire::mongod
                                .what = "writes wait for a lock, such as that of fsyncLock",
                                .waiting = clients,
                                .progress = std::to_string(progress),
-                               .may_be_routine = true});
+.may_be_routine = true,
+.needs_progress = true});
 }
 
 /// A migration tool blocks its destination for hours, and bypasses the block itself. So the block counts only
@@ -89,10 +93,16 @@ void MongoFailingWrites::add_block(const MongoReport& report, const wire::mongod
   const bool is_bypassed = std::exchange(has_changed_documents_, has_changed) && has_changed;
   if (last_ && !has_changed && now.finished > last_->finished) last_refusal_ = at;
   if (!now.is_blocked || is_bypassed) last_refusal_.reset();
+  const std::string what = "user writes are blocked by setUserWriteBlockMode";
+  into.pending_work.push_back({.member = report.member,
+                               .asked = report.activity_times,
+                               .what = what,
+                               .needs_progress = true,
+                               .is_unblocked = !now.is_blocked || is_bypassed});
   if (!last_refusal_ || at - *last_refusal_ > kBlockedRetryPause) return;
-  into.service.push_back(reported_refusal(report.member, report.activity_times, Operation::write, true,
-                                          "user writes are blocked by setUserWriteBlockMode"));
+  into.service.push_back(reported_refusal(report.member, report.activity_times, Operation::write, true, what));
   into.service.back().may_be_routine = true;
+  into.service.back().ended_by = what;
 }
 
 }  // namespace qw::probes

@@ -18,9 +18,11 @@ class MongoFailingWrites {
 
  private:
   void add_queue(const MongoReport& report, const wire::mongodb::WriteActivity& now, Facts& into);
+  void add_majority_writers(const MongoReport& report, const wire::mongodb::WriteActivity& now, bool awaits_majority, Facts& into);
   void add_block(const MongoReport& report, const wire::mongodb::WriteActivity& now, Facts& into);
 
   bool is_suspected_ = false;
+  std::uint64_t majority_timeouts_ = 0;  ///< while the majority was behind
   std::optional<wire::mongodb::WriteActivity> last_;
   std::optional<std::uint64_t> started_before_queue_;  ///< at the last reading without a queue
   std::optional<SteadyTime> last_refusal_;             ///< by the write block

@@ -51,21 +51,32 @@ void add_flow_control(std::span<const MysqlAnswer> answers, Facts& into) {
   const auto requester = std::ranges::find_if(answers, [](const MysqlAnswer& answer) {
     return answer.state.values["wsrep_flow_control_requested"] == "true";
   });
-  const bool is_known = requester != answers.end();
-  for (const auto& answer : answers) {
-    const auto& values = answer.state.values;
-    const auto waiting = parse_uint64(values["wsrep_local_send_queue"]).value_or(0);
-    if (values["wsrep_flow_control_active"] != "true" || waiting == 0) continue;
+  constexpr const char* kByNode = "the writes of all nodes are paused by this node's flow control";
+  constexpr const char* kByUnknownNode = "writes are paused by flow control";
+  const auto add = [&into](const MysqlAnswer& node, const std::string& member, const char* what) {
+    const auto& values = node.state.values;
+    const bool is_active = values["wsrep_flow_control_active"] == "true";
     into.pending_work.push_back(
-        {.member = is_known ? requester->member : answer.member,
-         .asked = answer.times,
+        {.member = member,
+         .asked = node.times,
          .essential = true,
-         .what = is_known ? "the writes of all nodes are paused by this node's flow control"
-                          : "writes are paused by flow control",
-         .waiting = waiting,
-         .progress = sanitize(values["wsrep_last_committed"])});
-    if (is_known) return;
+         .what = what,
+         .waiting = is_active ? parse_uint64(values["wsrep_local_send_queue"]).value_or(0) : 0,
+         .progress = sanitize(values["wsrep_last_committed"]),
+         .needs_progress = true,
+         .is_unblocked = !is_active});
+  };
+
+  const MysqlAnswer* busiest = nullptr;
+  const auto queue_of = [](const MysqlAnswer& node) { return parse_uint64(node.state.values["wsrep_local_send_queue"]); };
+  for (const auto& answer : answers) {
+    if (answer.state.values["wsrep_flow_control_active"].empty()) continue;
+    if (busiest == nullptr || (queue_of(*busiest) == 0U && queue_of(answer) > 0U)) busiest = &answer;
+    if (requester == answers.end()) add(answer, answer.member, kByUnknownNode);
   }
+  if (busiest == nullptr) return;
+  add(*busiest, requester != answers.end() ? requester->member : busiest->member, kByNode);
+  if (requester == answers.end()) into.pending_work.back().waiting = 0;
 }
 
 }  // namespace

@@ -72,6 +72,8 @@ Task<void> NatsAccountLimits::check_connections(HttpMember* server, Facts& into,
       reported_refusal(server->name(), reply->times, Operation::read, /*essential=*/false,
                        "new connections of an account fail: its max_connections is reached"));
   into.service.back().limited = true;
+  // The server counts no accepted connections for an account, so it never shows the end.
+  into.service.back().ended_by = "connections of an account";
 }
 
 }  // namespace qw::probes

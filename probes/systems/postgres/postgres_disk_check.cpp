@@ -5,6 +5,8 @@
 
 #include "daemon/core/base/error_codes.hpp"
 #include "probes/common/service/check_result.hpp"
+#include "probes/common/service/disk_errors.hpp"
+#include "probes/common/members/optional_requests.hpp"
 
 namespace qw::probes {
 namespace {
@@ -18,6 +20,11 @@ constexpr std::string_view kSpill =
     "true)"
     " AS settings OFFSET 0) AS small, LATERAL generate_series(length(settings), 3000)";
 
+/// PostgreSQL has no SQLSTATE for an exceeded quota.
+bool shows_full_disk(const Error& error) {
+  return error.code() == codes::kDiskFull || disk_fault_in(error.message()) == DiskFault::full;
+}
+
 }  // namespace
 
 struct PostgresDiskCheck::Session {
@@ -25,22 +32,26 @@ struct PostgresDiskCheck::Session {
 
   HandshakeTurns turns;
   PostgresConnection connection;
-  bool is_full = false;
+  Result<void> result = {};  ///< of the last query
 };
 
 Task<void> PostgresDiskCheck::spill(std::shared_ptr<Session> session, SteadyTime deadline) {
   const auto table = co_await session->connection.query(std::string(kSpill), deadline);
-  session->is_full = !table && table.error().code() == codes::kDiskFull;
-  if (!session->is_full) session->connection.close();
+  session->result = table.transform([](const auto&) {});
+  if (table || !shows_full_disk(table.error())) session->connection.close();
 }
 
 void PostgresDiskCheck::run(const PostgresSaid& primary, const PostgresConnection& probe,
                             const ProbeContext& context, Facts& into) {
   if (job_ && job_->has_ended()) {
     job_.reset();
-    is_full_ = session_->is_full;
+    const auto& result = session_->result;
+    failure_ = result || shows_full_disk(result.error()) ? std::nullopt : std::optional(result.error());
+    if (!failure_) is_full_ = !result;
   }
-  if (is_full_) {
+  if (is_full_ && failure_) {
+    into.warnings.push_back(failed_request(GapPart::alarms, "the state of its full disk", *failure_, primary.member));
+  } else if (is_full_) {
     into.service.push_back(
         reported_refusal(primary.member, primary.asked, Operation::write, /*essential=*/true,
                          "the data disk is full, so transactions that need a new block fail"));
@@ -50,7 +61,8 @@ void PostgresDiskCheck::run(const PostgresSaid& primary, const PostgresConnectio
   const auto now = context.clock.steady();
   const bool is_suspected =
       primary.last_write_failed && primary.activity.write_transactions != transactions_ && now >= next_;
-  if (job_ || (!is_full_ && !is_suspected)) return;
+  const bool is_due = is_suspected || (is_full_ && (!failure_ || now >= next_));
+  if (job_ || !is_due) return;
   transactions_ = primary.activity.write_transactions;
   next_ = now + kDiskCheckPause;
   if (!session_) session_ = std::make_shared<Session>(probe);

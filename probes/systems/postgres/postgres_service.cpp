@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "probes/common/service/check_result.hpp"
+#include "daemon/core/model/request_evidence.hpp"
 
 namespace qw::probes {
 namespace {
@@ -116,8 +117,23 @@ void PostgresService::add_facts(const std::vector<PostgresOutcome>& outcomes, Fa
                                 .position = server.written,
                                 .portable = server.written > kWalOfNewCluster});
     add_postgres_write_evidence(server, into);
+    add_synchronous_commits(server, into);
     add_crash_loop(server, into);
   }
+}
+
+/// A client can cancel a commit that hangs, so the commits that wait do not show whether a new one would.
+void PostgresService::add_synchronous_commits(const PostgresSaid& primary, Facts& into) {
+  const auto flushed = std::exchange(flushed_[primary.member], primary.activity.flushed);
+  const auto caught_up = std::ranges::count_if(primary.senders, [&](const PostgresSender& sender) {
+    return sender.synchronous && sender.state == "streaming" && flushed && sender.flushed >= flushed;
+  });
+  into.pending_work.push_back(
+      {.member = primary.member,
+       .asked = primary.asked,
+       .what = std::string(kSynchronousCommits),
+       .needs_progress = true,
+       .is_unblocked = std::cmp_greater_equal(caught_up, primary.synchronous_wanted.value_or(0))});
 }
 
 void PostgresService::add_crash_loop(const PostgresSaid& server, Facts& into) {

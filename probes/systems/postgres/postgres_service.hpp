@@ -5,6 +5,7 @@
 #include <span>
 #include <string>
 #include <vector>
+#include <map>
 
 #include "probes/probe_memory.hpp"
 #include "probes/systems/postgres/postgres_cluster.hpp"
@@ -25,10 +26,12 @@ class PostgresService {
     std::uint64_t checkpointer_started = 0;
     std::deque<SteadyTime> recent;
   };
+  void add_synchronous_commits(const PostgresSaid& primary, Facts& into);
   void add_crash_loop(const PostgresSaid& server, Facts& into);
 
   bool read_check_;
   ProbeMemory::ByMember<Crashes> crashes_;
+  std::map<std::string, std::optional<std::uint64_t>> flushed_;  ///< the WAL of each primary at its last poll
 };
 
 /// The position from which a standby needs WAL, if it has none left to replay and receives none.

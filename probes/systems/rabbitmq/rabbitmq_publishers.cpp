@@ -80,7 +80,8 @@ void RabbitmqPublishers::report(const RequestTimes& times, Facts& into) const {
                                  .what = std::move(what),
                                  .waiting = waiting,
                                  .progress = std::move(progress),
-                                 .may_be_routine = true});
+                                 .may_be_routine = true,
+.needs_progress = true});
   };
   add("publishers wait for confirmations", waiting_channels_, std::to_string(totals_->confirmed));
   add("published messages wait to be stored", unstored_,

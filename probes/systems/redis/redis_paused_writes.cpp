@@ -37,27 +37,34 @@ Task<void> RedisPausedWrites::add_facts(const RedisNodeState& master, RedisConne
   // A snapshot lowers the number of changes, also during a pause.
   const auto before = std::exchange(changes_, master.info.changes);
   if (before && changes_ > before) ++rounds_with_writes_;
-  if (!is_suspected_ || !changes_) co_return;
+  if (!changes_) co_return;
 
+  PendingWork work{.member = master.member,
+                   .asked = master.informed,
+                   .essential = true,
+                   .what = std::string(kWork),
+                   .may_be_routine = true,
+                   .needs_progress = true};
+  if (is_suspected_) co_await read_held(connection, work, deadline);
+  work.progress = fmt::format("{} {}", rounds_with_writes_, module_calls_);
+  into.pending_work.push_back(std::move(work));
+}
+
+Task<void> RedisPausedWrites::read_held(RedisConnection& connection, PendingWork& work, SteadyTime deadline) {
   RedisPipeline pipeline;
   pipeline.add({"INFO", "clients"});
   pipeline.add({"INFO", "commandstats"});
   const auto exchange = co_await connection.exchange(pipeline, deadline);
   if (!exchange || !exchange->value(0).is_text() || !exchange->value(1).is_text()) co_return;
+
   const auto clients =
       wire::read_redis_blocked_clients(exchange->value(0).text + "\n" + exchange->value(1).text);
-  const auto held = count_held(clients);
-  is_suspected_ = held > 0;
-  if (held == 0) co_return;
+  work.asked = exchange->asked(0);
+  work.waiting = count_held(clients);
+  is_suspected_ = work.waiting > 0;
+  if (!is_suspected_) co_return;
   is_observable_ = true;
-  into.pending_work.push_back(
-      {.member = master.member,
-       .asked = exchange->asked(0),
-       .essential = true,
-       .what = "clients' commands are held back, as by CLIENT PAUSE WRITE",
-       .waiting = held,
-       .progress = fmt::format("{} {}", rounds_with_writes_, clients.is_paused ? 0 : clients.module_calls),
-       .may_be_routine = true});
+  if (!clients.is_paused) module_calls_ = clients.module_calls;
 }
 
 }  // namespace qw::probes

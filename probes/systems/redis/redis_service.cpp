@@ -128,9 +128,11 @@ Task<CheckResult> RedisService::query_storage(const Poll* poll, std::string memb
 
   const auto errors_before = std::exchange(master.memory_errors, storage.memory_errors);
   const auto replica_errors_before = std::exchange(master.replica_errors, storage.replica_errors);
+  master.counts_refusals = false;
   if (storage.aof_fails) co_return CheckResult::refused("MISCONF: the append-only file cannot be written");
-  if ((storage.exceeds_maxmemory && !storage.evicts) ||
-      storage.memory_errors > errors_before.value_or(storage.memory_errors))
+  const bool is_full = storage.exceeds_maxmemory && !storage.evicts;
+  master.counts_refusals = !is_full;
+  if (is_full || storage.memory_errors > errors_before.value_or(storage.memory_errors))
     co_return CheckResult::refused("OOM: maxmemory is reached, and no key can be evicted");
   // INFO does not show how many replicas are required. add_redis_refusals() covers a master without any.
   if (node.info.good_replicas > 0U &&
@@ -197,8 +199,12 @@ Task<void> RedisService::add_facts(std::span<const RedisResponse> responses, Con
 
   constexpr std::size_t kMaxMasters = 4096;
   if (masters_.size() > kMaxMasters) masters_.clear();
+  const auto earlier = into.service.size();
   co_await storage_.run(std::move(with_info), std::bind_front(&RedisService::query_storage, this, &poll),
                         into, deadline);
+  for (auto& refusal : std::span(into.service).subspan(earlier)) {
+    if (masters_[refusal.member].counts_refusals) refusal.ended_by = RedisPausedWrites::kWork;
+  }
   std::size_t observed = 0;
   for (const auto& [member, node] : poll.masters) {
     const auto known = masters_.find(member);

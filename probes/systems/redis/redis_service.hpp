@@ -32,6 +32,7 @@ class RedisService {
     /// The full synchronizations when a replica was first seen without its link, and at the last reading.
     std::optional<std::uint64_t> first_full_syncs = {}, last_full_syncs = {};
     RedisPausedWrites pauses = {};
+    bool counts_refusals = false;  ///< only the errors of clients show the last refusal
   };
   struct Poll {
     std::map<std::string, const RedisNodeState*> masters;
