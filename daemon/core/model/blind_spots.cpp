@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <array>
 #include <utility>
+#include <set>
+#include <fmt/ranges.h>
 
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/model/facts.hpp"
@@ -13,6 +15,7 @@
 #include "daemon/core/model/system_profile.hpp"
 #include "daemon/core/model/unlisted_replicas.hpp"
 #include "daemon/core/model/unlisted_voters.hpp"
+#include "daemon/core/model/warnings.hpp"
 
 namespace qw {
 namespace {
@@ -21,11 +24,12 @@ struct BlindSpotNames {
   std::string_view id, title;
 };
 /// In the order of BlindSpot::Kind.
-constexpr std::array<BlindSpotNames, 5> kBlindSpotNames{
+constexpr std::array<BlindSpotNames, 6> kBlindSpotNames{
     {{.id = "unlisted_replicas", .title = "unlisted replica"},
      {.id = "unlisted_voters", .title = "unlisted voter"},
      {.id = "silent_hosts", .title = "host never replied"},
      {.id = "unknown_election_timeout", .title = "unknown election timeout"},
+     {.id = "missing_permission", .title = "missing permission"},
      {.id = "unverified_writes", .title = "unverified writes"}}};
 
 std::string describe_unlisted_replicas(const Facts& facts) {
@@ -61,6 +65,14 @@ std::string describe_election_timeout(const Round& round) {
                      advice);
 }
 
+std::string describe_missing_permissions(const Facts& facts) {
+  std::set<std::string_view> texts;
+  for (const auto& warning : facts.warnings) {
+    if (warning.part == kMissingPermission) texts.insert(warning.text);
+  }
+  return texts.empty() ? "" : fmt::format("Some faults would go unnoticed: {}.", fmt::join(texts, "; "));
+}
+
 std::string describe_unverified_writes(const Facts& facts) {
   if (facts.traits.observes_writes) return {};
   const auto reason = why_unverified(facts, Operation::write);
@@ -85,7 +97,8 @@ std::vector<BlindSpot> blind_spots(const Round& round) {
                              {.kind = unlisted_voters, .advice = describe_voters(facts)},
                              {.kind = silent_hosts, .advice = describe_silent_hosts(facts)},
                              {.kind = unknown_election_timeout, .advice = describe_election_timeout(round)},
-                             {.kind = unverified_writes, .advice = describe_unverified_writes(facts)}};
+                             {.kind = BlindSpot::Kind::missing_permission, .advice = describe_missing_permissions(facts)},
+{.kind = unverified_writes, .advice = describe_unverified_writes(facts)}};
   std::erase_if(out, [](const BlindSpot& spot) { return spot.advice.empty(); });
   return out;
 }

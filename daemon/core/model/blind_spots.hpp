@@ -16,6 +16,7 @@ struct BlindSpot {
     unlisted_voters,
     silent_hosts,
     unknown_election_timeout,
+    missing_permission,
     unverified_writes,
   };
   Kind kind{};

@@ -1,6 +1,7 @@
 #include "daemon/core/model/warnings.hpp"
 
 #include <utility>
+#include <fmt/format.h>
 
 #include "daemon/core/base/error_codes.hpp"
 
@@ -53,6 +54,12 @@ Warning gap(GapPart part, GapReason reason, std::string text, std::string member
 
 Warning hint(std::string text, std::string member) {
   return {.member = std::move(member), .text = std::move(text)};
+}
+
+Warning missing_permission(std::string_view what, std::string_view permission, std::string member) {
+  auto out = hint(fmt::format("the request for {} is denied, and needs {}", what, permission), std::move(member));
+  out.part = kMissingPermission;
+  return out;
 }
 
 }  // namespace qw

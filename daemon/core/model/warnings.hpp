@@ -47,4 +47,9 @@ GapReason gap_reason(const Error& error);
 Warning gap(GapPart part, GapReason reason, std::string text, std::string member = {});
 Warning hint(std::string text, std::string member = {});
 
+/// The Warning::part of a hint that is also a blind spot.
+inline constexpr std::string_view kMissingPermission = "permission";
+/// The hint for an optional request that the server has denied. `what` completes "the request for ...".
+Warning missing_permission(std::string_view what, std::string_view permission, std::string member);
+
 }  // namespace qw

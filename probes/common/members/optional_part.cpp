@@ -21,14 +21,22 @@ bool is_withheld(const Error& error) {
 void OptionalPart::failed(const std::string& member, const Error& error) {
   if (is_withheld(error)) {
     failures_.erase(member);
+    if (gap_reason(error) == GapReason::permission)
+      failures_[member] = {.gap = missing_permission(what_, permission_, member), .is_denied = true};
     return;
   }
   auto& failures = failures_[member];
   if (++failures.count < kFailuresOfGap) return;
+  failures.is_denied = false;
   failures.gap = failed_request(part_, what_, error, member);
   // Unlike `unavailable`, these reasons can be permanent, and do not keep the member's other alerts firing.
   if (const auto reason = gap_reason(error); reason == GapReason::unreadable || reason == GapReason::limit)
     failures.gap->reason = reason;
+}
+
+bool OptionalPart::is_denied(const std::string& member) const {
+  const auto found = failures_.find(member);
+  return found != failures_.end() && found->second.is_denied;
 }
 
 void OptionalPart::add_gap(const std::string& member, std::vector<Warning>& into) const {

@@ -68,6 +68,9 @@ Task<void> ConnectionCheck::run(Prepare prepare, Facts& into, SteadyTime deadlin
   for (const auto& result : into.service) {
     if (result.reported && result.operation == Operation::read) full.insert(result.member);
   }
+  for (const auto& use : into.headroom) {
+    if (use.resource == "connections" && use.detail.empty() && use.used >= use.limit) full.insert(use.member);
+  }
 
   const auto now = clock_->steady();
   unsigned place = 0;

@@ -28,6 +28,7 @@ Task<void> CassandraMutations::query(CassandraConnection& node, SteadyTime now, 
     known.next_query = {};
     co_return;
   }
+  known.is_denied = !pool->rows && pool->rows.error().kind() == ErrorKind::rejected;
   if (!pool->rows) known.next_query = now + kMutationsRefusedPause;
   if (!pool->rows || pool->rows->empty()) co_return;
 
@@ -51,6 +52,8 @@ void CassandraMutations::add_facts(Facts& into) {
   const auto stuck = std::ranges::count_if(
       nodes_, [](const auto& entry) { return entry.second.work && entry.second.is_stuck; });
   for (auto& [member, node] : nodes_) {
+    if (node.is_denied)
+      into.warnings.push_back(missing_permission("its waiting writes", "SELECT on system_views.thread_pools", member));
     auto work = std::exchange(node.work, std::nullopt);
     if (!work) continue;
     // As with nodes that are down, the others then lack a quorum.

@@ -23,6 +23,7 @@ class CassandraMutations {
     SteadyTime next_query;
     std::string completed;
     std::optional<PendingWork> work;
+    bool is_denied = false;
     bool is_stuck = false;  ///< writes wait, and none has completed since the previous reading
   };
   std::map<std::string, Node> nodes_;  ///< by member

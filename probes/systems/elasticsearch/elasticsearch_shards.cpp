@@ -208,6 +208,9 @@ Task<void> ShardDisks::poll_watermark(HttpMember& member, HeldRequests& held, St
   namespace es = wire::elasticsearch;
   if (now < next_watermark_) co_return;
   const auto stage = co_await request(member, es::kWatermarkPath, &es::parse_flood_stage, deadline, &held);
+  denied_watermark_.reset();
+  if (!stage && gap_reason(stage.error()) == GapReason::permission)
+    denied_watermark_ = missing_permission("the flood-stage watermark", "cluster:monitor/settings", "");
   if (stage) {
     flood_stage_ = stage->value;
     next_watermark_ = now + kWatermarkInterval;
@@ -224,6 +227,7 @@ void ShardDisks::add_facts(Facts& facts) const {
     add_headroom(facts, member, "disk", node.disk_used, static_cast<std::uint64_t>(limit));
   }
   for (const auto& member : polled_) requests_.add_gap(member, facts.warnings);
+  if (denied_watermark_) facts.warnings.push_back(*denied_watermark_);
 }
 
 }  // namespace qw::probes::elasticsearch

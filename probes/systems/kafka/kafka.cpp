@@ -677,7 +677,7 @@ class Kafka final : public Probe {
   KafkaReassignments reassignments_;
   KafkaControllers controllers_;
   ConnectionCheck connection_check_;
-  OptionalPart disk_requests_{GapPart::alarms, "its disk space"};
+  OptionalPart disk_requests_{GapPart::alarms, "its disk space", "Describe on the cluster"};
   std::shared_ptr<Canary> canary_;
   ListingPace pace_;                                                    ///< of the groups and their offsets
   bool defers_groups_ = false;                                          ///< in this round

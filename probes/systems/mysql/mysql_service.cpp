@@ -163,13 +163,12 @@ void MysqlService::add_evidence(const MysqlAnswer& answer, bool is_primary, Fact
 
   const auto rejected = number("connection_errors_max_connections");
   const auto before = std::exchange(servers_.at(answer.member)->rejected_connections, rejected);
-  // MariaDB does not count the clients that it rejects after their login.
   const auto limit = number("max_connections");
   const auto clients = number("threads_connected");
   if (clients && limit > 0U)
     into.headroom.push_back(
         {answer.member, "connections", static_cast<double>(*clients), static_cast<double>(*limit)});
-  if ((before && rejected > before) || (limit && clients >= limit)) {
+  if (before && rejected > before) {
     into.service.push_back(reported_refusal(answer.member, answer.times, Operation::read, is_primary,
                                             "new connections fail: max_connections is reached"));
   }

@@ -16,6 +16,7 @@ Task<void> NatsRoundTrips::fetch(HttpMember* member, std::string path, SteadyTim
   routes.next_read = now + kRoutezInterval;
   auto response = co_await member->get(path + "/routez", &wire::parse_nats_routez, deadline);
   requests_.observe(member->name(), response);
+  if (requests_.is_denied(member->name())) routes.next_read = now + OptionalPart::kDeniedPause;
   if (response) routes.latest = std::move(response->value);
 }
 

@@ -102,14 +102,8 @@ void PostgresService::add_facts(const std::vector<PostgresOutcome>& outcomes, Fa
     }
     add_postgres_process(server, into);
     add_postgres_headroom(server, into);
-    if (server.activity.connections_exhausted) {
-      into.service.push_back(reported_refusal(server.member, server.asked, Operation::read,
-                                              !server.in_recovery,
-                                              "new connections fail: max_connections is reached"));
-    }
-    server.activity.fullest_database.report(server.member, server.asked, "database", !server.in_recovery,
-                                            into);
-    server.activity.full_role.report_login(server.member, server.asked, "role", into);
+    server.activity.fullest_database.report(server.member, into);
+    server.activity.full_role.report_login(server.member, "role", into);
     if (server.in_recovery) continue;
     if (!server.system.empty())
       into.histories.push_back({.member = server.member,

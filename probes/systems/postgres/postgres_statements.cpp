@@ -112,7 +112,6 @@ constexpr std::string_view kActivity =
     "   FILTER (WHERE {client}), 0) END,"
     " count(*) FILTER (WHERE application_name LIKE 'quorumwatch%' AND"
     "  strpos(query, 'quorumwatch.' || 'write_check') > 0), current_setting('cluster_name'),"
-    " (count(*) FILTER (WHERE backend_type = 'client backend') >= max(connection_limit))::int,"
     " max(xid_age), max(multixact_age),"
     " count(*) FILTER (WHERE backend_type = 'client backend'), max(connection_limit),"
     " max(databases), sum((extract(epoch FROM query_start) * 1000)::bigint)"

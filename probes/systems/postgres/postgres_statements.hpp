@@ -109,7 +109,6 @@ struct ActivityColumn {
     idle_clients,
     write_checks,
     cluster_name,
-    connections_exhausted,
     xid_age,
     multixact_age,
     connections,

@@ -314,12 +314,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
       if (self == state.nodes.end()) continue;
       if (self->uptime && names_.contains(state.self))
         into.processes.push_back({.member = member, .asked = times, .uptime = self->uptime});
-      if (self->lacks_descriptors) {
-        into.service.push_back(
-            reported_refusal(member, times, Operation::read, false,
-                             "new connections fail: the node has no file descriptors left"));
       }
-    }
 
     into.service.push_back(not_verified(Operation::read, "a read would take a message from a queue"));
     const auto request = [this](const std::string& node, SteadyTime until) {
@@ -366,9 +361,8 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
         co_await limits->poll(client_of(node), clock().steady(), half_way(deadline));
       limits->add_gaps(node.member, into.warnings);
     }
-    vhost_limits_.fullest(clock().steady())
-        .report(node.member, node.times, "virtual host", /*essential=*/true, into);
-    user_limits_.fullest(clock().steady()).report_login(node.member, node.times, "user", into);
+    vhost_limits_.fullest(clock().steady()).report(node.member, into);
+    user_limits_.fullest(clock().steady()).report_login(node.member, "user", into);
   }
 
   void finish(Facts& facts, bool is_confirmation) override {

@@ -22,7 +22,8 @@ RabbitmqLimits RabbitmqLimits::of_vhosts() {
            .after_name = "/connections",
            .limits = "the limits of virtual hosts",
            .connections = "the connections of a virtual host",
-           .interval = std::chrono::seconds(30)},
+           .permission = "the tag monitoring",
+.interval = std::chrono::seconds(30)},
           std::string(wire::kRabbitmqCheckVhost)};
 }
 
@@ -32,18 +33,17 @@ RabbitmqLimits RabbitmqLimits::of_users(std::string own) {
            .after_name = "",
            .limits = "the limits of users",
            .connections = "the connections of a user",
-           .interval = std::chrono::seconds(90)},
+           .permission = "the tag administrator since RabbitMQ 4.2.9",
+.interval = std::chrono::seconds(90)},
           std::move(own)};
 }
 
 Task<void> RabbitmqLimits::poll(HttpMember& node, SteadyTime now, SteadyTime deadline) {
+  if (now >= deadline || now < next_poll_) co_return;
   const auto worst = fullest(now);
-  // A reached limit raises an alert, so each round confirms it.
-  const bool is_due = now >= next_poll_;
-  if (now >= deadline || (!is_due && (worst.limit == 0 || worst.used < worst.limit))) co_return;
-  if (is_due) next_poll_ = now + kind_.interval;
   auto reply = co_await node.get(kind_.limits_path, &wire::parse_rabbitmq_connection_limits, deadline);
   limits_.observe(node.name(), reply);
+  next_poll_ = now + (limits_.is_denied(node.name()) ? OptionalPart::kDeniedPause : kind_.interval);
   if (!reply) co_return;
   auto& limits = reply->value;
   limits.erase(ignored_);
@@ -53,7 +53,7 @@ Task<void> RabbitmqLimits::poll(HttpMember& node, SteadyTime now, SteadyTime dea
   std::vector<ConnectionLimit> due;
   if (const auto limit = limits.extract(worst.name))
     due.push_back({.name = worst.name, .limit = limit.mapped()});
-  for (auto left = is_due ? std::min(limits.size(), kVhostsPerPoll) : 0; left > 0; --left) {
+  for (auto left = std::min(limits.size(), kVhostsPerPoll); left > 0; --left) {
     auto next = limits.upper_bound(last_counted_);
     if (next == limits.end()) next = limits.begin();
     last_counted_ = next->first;

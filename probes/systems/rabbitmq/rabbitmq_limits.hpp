@@ -29,6 +29,7 @@ class RabbitmqLimits {
     const char* after_name;
     const char* limits;  ///< for OptionalPart
     const char* connections;
+    const char* permission;  ///< for the list of limits
     Nanoseconds interval;
   };
   RabbitmqLimits(Kind kind, std::string ignored);
@@ -44,8 +45,8 @@ class RabbitmqLimits {
   std::map<std::string, Count> counts_;  ///< by name
   std::string last_counted_;
   SteadyTime next_poll_;
-  OptionalPart limits_{GapPart::alarms, kind_.limits};
-  OptionalPart connections_{GapPart::alarms, kind_.connections};
+  OptionalPart limits_{GapPart::alarms, kind_.limits, kind_.permission};
+  OptionalPart connections_{GapPart::alarms, kind_.connections, "the tag monitoring"};
 };
 
 }  // namespace qw::probes

@@ -72,8 +72,8 @@ void RedisService::add_history(const RedisNodeState& node, const wire::RedisStor
   constexpr std::uint64_t kKeysOfData = 32;
   constexpr std::uint64_t kRecentStartSeconds = 600;
   if (storage.is_cache || !storage.loaded_keys) return;
-  // A policy such as volatile-lru makes a cache of only the keys that expire.
-  const auto keys = storage.keys - (storage.evicts ? std::min(storage.keys, storage.expiring_keys) : 0);
+  // Keys that expire would be gone anyway.
+  const auto keys = storage.keys - std::min(storage.keys, storage.expiring_keys);
   const bool has_started_empty = storage.loaded_keys == 0U && node.info.replid2.empty() &&
                                  node.info.uptime_seconds.value_or(kRecentStartSeconds) < kRecentStartSeconds;
   // Clients may already have written again. Keys from an AOF do not count as loaded.
@@ -120,12 +120,6 @@ Task<CheckResult> RedisService::query_storage(const Poll* poll, std::string memb
 
   const auto clients = storage.clients + node.info.replicas.size();
   add_headroom(*poll->facts, member, "connections", clients, storage.max_clients);
-  // The connection check follows this up in each round.
-  if (storage.max_clients > 0 && clients >= storage.max_clients) {
-    poll->facts->service.push_back(reported_refusal(member, node.informed, Operation::read, true,
-                                                    "new connections fail: maxclients is reached"));
-  }
-
   const auto errors_before = std::exchange(master.memory_errors, storage.memory_errors);
   const auto replica_errors_before = std::exchange(master.replica_errors, storage.replica_errors);
   master.counts_refusals = false;
