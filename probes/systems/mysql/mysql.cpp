@@ -31,6 +31,7 @@
 #include "probes/systems/mysql/mysql_service.hpp"
 #include "probes/systems/mysql/mysql_write_check.hpp"
 #include "probes/wire/foreign_time.hpp"
+#include "probes/systems/mysql/mysql_errors.hpp"
 
 namespace qw::probes {
 namespace {
@@ -56,7 +57,7 @@ constexpr std::string_view kMysqlStatus =
     "'Rpl_semi_sync_replica_status','wsrep_cluster_weight',"
     "'Innodb_lsn_current','Innodb_lsn_flushed','Innodb_redo_log_current_lsn','Innodb_redo_log_flushed_to_"
     "disk_lsn',"
-    "'Threads_running','Innodb_row_lock_current_waits','Handler_write','Handler_update','Handler_delete',"
+    "'Threads_running','Handler_write','Handler_update','Handler_delete',"
     "'Innodb_rows_inserted','Innodb_rows_updated','Innodb_rows_deleted','Key_write_requests',"
     "'wsrep_flow_control_requested',"
     "'wsrep_flow_control_active','wsrep_local_send_queue','wsrep_last_committed','Connection_errors_max_"
@@ -74,8 +75,6 @@ constexpr std::string_view kAuroraLag =
 
 constexpr std::string_view kMysqlParseError = "1064";
 constexpr std::string_view kMysqlMissingPrivilege = "1227";
-/// The account may not read a database, a table or a column, or lacks a global privilege.
-constexpr std::array<std::string_view, 4> kMysqlDenials{"1044", "1142", "1143", kMysqlMissingPrivilege};
 /// The server does not know a column, the syntax, a table (two codes) or a variable.
 constexpr std::array<std::string_view, 5> kMysqlUnknownNames{"1054", kMysqlParseError, "1109", "1146",
                                                              "1193"};
@@ -194,7 +193,7 @@ class MysqlPoll {
   bool report_refusal(GapPart part, std::string_view what) {
     if (last_.rows || std::exchange(is_refusal_handled_, true)) return false;
     const auto& error = last_.rows.error();
-    if (std::ranges::count(kMysqlDenials, error.code()) > 0 || refused_with(kMysqlNotSupported) ||
+    if (is_mysql_denial(error) || refused_with(kMysqlNotSupported) ||
         refused_with(kGaleraNotReady))
       return false;
     auto warning = failed_request(part, what, error, answer_.member);
@@ -306,7 +305,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
         same_(options.member_names(), options.access.found),
         replication_(options.member_names(), options.never_primary, context.memory),
         service_(options.member_names(), options.never_primary, options.read_check, context.memory),
-        bookmarks_(context, "waiting inserts"),
+        
         write_check_(context, options.write_check),
         connection_check_(
             context, ConnectionCheck::pace(options.access.tls.enabled),
@@ -344,11 +343,10 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
   }
 
   Task<void> check_service(std::span<const MysqlAnswer> answers, Facts& into, SteadyTime deadline) override {
-    const bool has_just_loaded = co_await bookmarks_.load();
-    if (has_just_loaded) service_.restore(bookmarks_.values());
     service_.add_facts(answers, into);
-    bookmarks_.values() = service_.bookmarks();
-    bookmarks_.save(into);
+    for (const auto& answer : answers) {
+      if (service_.is_primary(answer.member)) co_await check_lock_waits(answer, into, half_way(deadline));
+    }
     add_unlisted_mysql_voters(answers, size(), into);
     // The gate must not take two addresses of one server for two primaries.
     same_.join(into);
@@ -367,6 +365,16 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
                              std::make_shared<MysqlConnection>(client_of(name).for_logins()));
     };
     co_await connection_check_.run(prepare, into, deadline);
+  }
+
+  Task<void> check_lock_waits(const MysqlAnswer& primary, Facts& into, SteadyTime deadline) {
+    auto& waits = service_.lock_waits(primary.member);
+    co_await waits.add_facts(primary, client_of(primary), into, deadline);
+    if (options_.write_check || waits.obstacle().empty()) co_return;
+    into.service.push_back(not_verified(
+        Operation::write,
+        fmt::format("write_check is not enabled, and writers that wait for a lock are not visible without {}",
+                    waits.obstacle())));
   }
 
   void add_risks(std::span<const MysqlAnswer> answers, Facts& into) override {
@@ -399,7 +407,6 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
   Balancers balancers_;
   MysqlReplication replication_;
   MysqlService service_;
-  Bookmarks bookmarks_;
   WriteCheck write_check_;
   ConnectionCheck connection_check_;
   ProbeMemory::ByMember<MysqlPolledServer> polled_;
@@ -532,7 +539,7 @@ const ProbeKind kMysql{
         "SHOW GLOBAL VARIABLES and STATUS (no privilege), SHOW REPLICA STATUS (REPLICATION CLIENT, or "
         "REPLICA MONITOR in MariaDB), SHOW BINARY LOG STATUS if MySQL replicates by file and position "
         "(REPLICATION CLIENT) and, with Group Replication, "
-        "performance_schema.replication_group_members (SELECT). The write check uses a second connection, "
+        "performance_schema.replication_group_members (SELECT). While no row changes on the primary, it counts the writers that wait for a lock in performance_schema.metadata_locks (SELECT on three columns) or, in MariaDB, in the process list (PROCESS, optional). The write check uses a second connection, "
         "and needs INSERT and DELETE on its table.",
     .metrics = kMysqlFamilies,
     .read = read_mysql,

@@ -98,4 +98,9 @@ std::string describe_mysql_error(std::uint64_t number, std::string_view text) {
                      disk.empty() ? "" : fmt::format(" ({})", disk));
 }
 
+bool is_mysql_denial(const Error& error) {
+  constexpr std::array<std::string_view, 4> kDenials{"1044", "1142", "1143", "1227"};
+  return std::ranges::contains(kDenials, error.code());
+}
+
 }  // namespace qw::probes

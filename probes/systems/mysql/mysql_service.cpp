@@ -4,7 +4,6 @@
 #include <map>
 #include <utility>
 
-#include "daemon/core/base/percent.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/managed_services.hpp"
 #include "probes/common/service/check_result.hpp"
@@ -88,22 +87,6 @@ MysqlService::MysqlService(const std::vector<std::string>& members, std::vector<
       servers_(memory.keep_each<Server>(members)),
       read_only_(memory.keep<MysqlReadOnly>()) {}
 
-Bookmarks::Values MysqlService::bookmarks() const {
-  Bookmarks::Values values;
-  for (const auto& [member, server] : servers_) {
-    if (auto bookmark = server->inserts.bookmark(); !bookmark.empty())
-      values.emplace(percent_encode(member), std::move(bookmark));
-  }
-  return values;
-}
-
-void MysqlService::restore(const Bookmarks::Values& values) {
-  for (const auto& [member, server] : servers_) {
-    if (const auto stored = values.find(percent_encode(member)); stored != values.end())
-      server->inserts.restore(stored->second);
-  }
-}
-
 std::optional<std::string> MysqlService::find_primary(std::span<const MysqlAnswer> answers,
                                                       const Facts& facts) {
   if (!facts.claims.empty()) return signals::agreed_leader(facts);
@@ -153,13 +136,6 @@ void MysqlService::add_evidence(const MysqlAnswer& answer, bool is_primary, Fact
   const bool flushes_often = parse_uint64(values["innodb_flush_log_at_timeout"]).value_or(1) <= 3;
   if (flushes_often && number(flushed) && written > number(flushed))
     add_waiting(is_primary, "changes wait for a redo log write", 1, values[flushed], /*on_disk=*/true);
-
-  auto& inserts = servers_.at(answer.member)->inserts;
-  if (is_primary) {
-    inserts.observe(answer, into);
-  } else {
-    inserts = {};
-  }
 
   const auto rejected = number("connection_errors_max_connections");
   const auto before = std::exchange(servers_.at(answer.member)->rejected_connections, rejected);

@@ -5,9 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "probes/common/bookmarks.hpp"
 #include "probes/probe_memory.hpp"
-#include "probes/systems/mysql/mysql_blocked_inserts.hpp"
+#include "probes/systems/mysql/mysql_lock_waits.hpp"
 #include "probes/systems/mysql/mysql_read_only.hpp"
 #include "probes/systems/mysql/mysql_state.hpp"
 
@@ -23,15 +22,13 @@ class MysqlService {
   void add_facts(std::span<const MysqlAnswer> answers, Facts& into);
   /// As of the last poll.
   bool is_primary(const std::string& member) const { return servers_.at(member)->was_primary; }
-  /// The inserts that are waiting, for a restart of the daemon.
-  Bookmarks::Values bookmarks() const;
-  void restore(const Bookmarks::Values& values);
+  MysqlLockWaits& lock_waits(const std::string& member) { return servers_.at(member)->lock_waits; }
 
  private:
   struct Server {
     std::optional<std::uint64_t> rejected_connections;
     bool was_primary = false;
-    MysqlBlockedInserts inserts;
+    MysqlLockWaits lock_waits;
   };
   std::optional<std::string> find_primary(std::span<const MysqlAnswer> answers, const Facts& facts);
   void add_evidence(const MysqlAnswer& answer, bool is_primary, Facts& into);
