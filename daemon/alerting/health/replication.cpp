@@ -58,12 +58,24 @@ LagPlace locate_lag(Survey& survey, const ReplicaRow& row, bool is_down) {
               "before you resume it."};
 }
 
+/// The replica has lost nothing, and catches up when its replay continues.
+bool is_only_paused(Survey& survey, const ReplicaRow& row) {
+  const auto is_unreceived = [&row](const Sample* place) {
+    return label(place, "scope") == row.scope && label(place, "part") == "unreceived";
+  };
+  return std::ranges::any_of(survey.round().facts->positions,
+                             [&row](const ReplicaPosition& position) {
+                               return position.is_paused && position.member == row.member && position.scope == row.scope;
+                             }) &&
+         std::ranges::none_of(survey.select(metric::kReplicationLagLocation, "member", row.member), is_unreceived);
+}
+
 void add_lag(Survey& survey, ProblemCode code, const Sample* sample, const ReplicaRow& row) {
   const bool is_down = !survey.select(metric::kMemberUp, "member", row.member, is_zero).empty();
   const bool is_paused =
       !survey.select(metric::kPostgresReplayPaused, "member", row.member, is_positive).empty();
   auto place = locate_lag(survey, row, is_down);
-  if (is_paused) place.first_step = "Find out why the replay was paused before you resume it.";
+  if (is_paused || is_only_paused(survey, row)) place.first_step = "Find out why the replay was paused before you resume it.";
   const std::string precision = row.lower_bound == 1.0 ? "at least" : "about";
   const auto lag = fmt::format("{} {}", precision, words::duration(sample->value));
   auto& problem =
@@ -75,9 +87,6 @@ void add_lag(Survey& survey, ProblemCode code, const Sample* sample, const Repli
   problem.value = sample->value;
   problem.precision = precision;
   problem.symptom = name(causes::Symptom::redundancy);
-  const bool is_stopped = !survey.select(metric::kReplicationLinkUp, "member", row.member, is_zero).empty();
-  if (code == ProblemCode::replication_lag_long && !is_down && (is_paused || is_stopped))
-    problem.text += " If a backup pauses the replica for this long, raise 'replication_lag_critical'.";
   problem.entry = {.kind = journal::Kind::replication,
                    .statement = describe(row),
                    .evidence = journal::evidence_of_replica(row),
@@ -96,6 +105,8 @@ double threshold_of_replica(const Survey& survey, ProblemCode code) {
 void find_lagging_replicas(Survey& survey) {
   const double warning = threshold_of_replica(survey, ProblemCode::replication_lag);
   const double critical = threshold_of_replica(survey, ProblemCode::replication_lag_long);
+  const auto& tuning = survey.round().tuning;
+  const bool is_configured = tuning && tuning->thresholds[Threshold::replication_lag_critical];
   std::map<std::string, ReplicaRow> rows;
   for (const auto* sample : survey.select(metric::kReplicationLagSeconds)) {
     if (sample->value <= std::min(warning, critical)) continue;
@@ -104,7 +115,7 @@ void find_lagging_replicas(Survey& survey) {
         rows[name_in_scope(row.member, row.scope)] = row;
     }
     const auto& row = rows[name_in_scope(label(sample, "member"), label(sample, "scope"))];
-    if (sample->value > critical) add_lag(survey, ProblemCode::replication_lag_long, sample, row);
+    if (sample->value > critical && (is_configured || !is_only_paused(survey, row))) add_lag(survey, ProblemCode::replication_lag_long, sample, row);
     if (sample->value > warning) add_lag(survey, ProblemCode::replication_lag, sample, row);
   }
 }
@@ -233,7 +244,10 @@ void find_replication_problems(Survey& survey, Memory& memory) {
 
 Judgement judge_replica_lag(const Problem& open, Survey& survey) {
   const double threshold = threshold_of_replica(survey, open.code->id);
-  const bool is_measured = survey.find(metric::kReplicationLagSeconds, open.labels) != nullptr;
+  const auto* const lag = survey.find(metric::kReplicationLagSeconds, open.labels);
+  const bool is_measured = lag != nullptr;
+  // A pause starts no page, but it is no recovery either.
+  if (is_measured && lag->value > threshold) return {open.stage == Stage::reported ? State::unknown : State::healthy};
   const auto* const bound = survey.find(metric::kReplicationLagIsLowerBound, open.labels);
   const bool is_lower_bound = bound != nullptr && bound->value > 0 && !std::isinf(threshold);
   // If the leader is missing, the lag is absent or only a lower bound, and depends on the other members.

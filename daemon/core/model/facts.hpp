@@ -242,6 +242,8 @@ struct ReplicaPosition {
   std::optional<std::uint64_t> received = std::nullopt;
   /// Of a replica that is no member, if `member` is only the name that it gave itself.
   std::string address = {};
+  /// Its replay was paused on purpose, as for a backup, and it is still connected to its source.
+  bool is_paused = false;
 };
 
 /// A look at a member's clock. The offset lies within [remote_sent - local_received, remote + resolution -

@@ -42,8 +42,10 @@ struct ReplicationChannel {
   std::optional<std::uint64_t> received_position = std::nullopt;
   /// Transactions that were received completely, but are not applied. Nothing if unknown.
   std::optional<std::uint64_t> unapplied = std::nullopt;
+  bool awaits_backup = false;  ///< the applier waits for a lock on the whole server
 
   bool runs() const { return receives && applies; }
+  bool is_paused() const { return receives && error.empty() && (!applies || awaits_backup); }
 };
 
 /// Whether one server accepts writes, what it has written, and which sources it replicates from.

@@ -336,6 +336,7 @@ void fields(auto& io, Is<ReplicaPosition> auto& x) {
   io("source_position", x.source_position);
   io("received", x.received);
   io.text("address", x.address, Text::member);
+  io("is_paused", x.is_paused);
 }
 
 void fields(auto& io, Is<Commit> auto& x) {
@@ -589,6 +590,7 @@ void fields(auto& io, Is<ReplicationChannel> auto& x) {
   io("has_until", x.has_until);
   io("received_position", x.received_position);
   io("unapplied", x.unapplied);
+  io("awaits_backup", x.awaits_backup);
 }
 
 void fields(auto& io, Is<WriterState> auto& x) {

@@ -27,7 +27,8 @@ bool is_failover_manager(const Member& member, const Traits& traits) {
 void find_side_support(SideHistory::Side& side, const Roster& roster, const Traits& traits,
                        const Replication& replication) {
   auto& evidence = side.evidence;
-  evidence.followers = replication.activity_of(side.member).unprobed_replicas;
+  const auto activity = replication.activity_of(side.member);
+  evidence.followers = side.listed.count(activity.unprobed_replicas, activity.position);
   unsigned managers = 0, configured = 0, naming = 0;
   bool is_being_replaced = false;
   for (const auto& member : roster.members()) {

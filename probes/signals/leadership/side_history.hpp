@@ -8,6 +8,7 @@
 #include "probes/signals/leadership/roster.hpp"
 #include "probes/signals/leadership/side_choice.hpp"
 #include "probes/signals/replication/replication.hpp"
+#include "probes/signals/leadership/listed_replicas.hpp"
 
 namespace qw::signals {
 
@@ -25,6 +26,7 @@ class SideHistory {
     /// The length of its log after the fork, if this is the side that was promoted.
     std::optional<std::uint64_t> own_log = std::nullopt;
     std::optional<std::uint64_t> position = std::nullopt;  ///< the last known end of its log
+    ListedReplicas listed = {};
   };
 
   SideHistory(const std::string& first, const std::string& other)

@@ -441,9 +441,11 @@ Replication::Activity Replication::activity_of(std::string_view member) const {
   const auto or_possible = [](ClientWrites writes) {
     return writes == ClientWrites::unreported ? ClientWrites::possible : writes;
   };
-  const auto is_its_replica = [member](const Standpoint& one) {
-    return !one.own_now && one.reported_now && one.reported->reported_by == member && one.linked();
-  };
+  std::map<std::string, std::uint64_t> unprobed;
+  for (const auto& one : members) {
+    if (!one.own_now && one.reported_now && one.reported->reported_by == member && one.linked())
+      unprobed.emplace(one.member, one.reported->position);
+  }
   const auto& own = *found->own;
   return {
       .has_position = true,
@@ -452,7 +454,7 @@ Replication::Activity Replication::activity_of(std::string_view member) const {
       .as_leader = or_possible(found->writes_as_leader),
       .after_fork = own.forked_from ? own.position - std::min(own.position, own.forked_from->position) : 0,
       .position = own.position,
-      .unprobed_replicas = static_cast<unsigned>(std::ranges::count_if(members, is_its_replica))};
+      .unprobed_replicas = std::move(unprobed)};
 }
 
 std::optional<Replication::Log> Replication::log_of(std::string_view member) const {

@@ -5,6 +5,7 @@
 #include <span>
 #include <string_view>
 #include <vector>
+#include <map>
 
 #include "daemon/core/model/fact_members.hpp"
 #include "daemon/core/model/facts.hpp"
@@ -46,7 +47,8 @@ class Replication {
     std::uint64_t after_fork = 0;                     ///< the length of its log since its promotion
     std::uint64_t position = 0;
     bool is_link_down = false;
-    unsigned unprobed_replicas = 0;  ///< connected replicas that it reports, and that did not respond
+    /// The positions of the replicas that it lists as connected, and that did not respond.
+    std::map<std::string, std::uint64_t> unprobed_replicas = {};
   };
   Activity activity_of(std::string_view member) const;
 

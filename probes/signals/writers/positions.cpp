@@ -191,6 +191,7 @@ void Positions::add(const Topology& topology, const Writer& writer, Facts& into)
     const auto* const source = topology.source_of(writer);
     position.source = source != nullptr ? source->state.member : slowest_channel(writer).address;
     position.delay = slowest_channel(writer).delay;
+    position.is_paused = slowest_channel(writer).is_paused();
   }
   // A replica that has everything from a lagging relay reports no lag of its own.
   for (const auto* relay : relays_of(topology, writer)) {

@@ -1,6 +1,8 @@
 #include "probes/systems/mysql/mysql_state.hpp"
 
 #include <fmt/format.h>
+#include <algorithm>
+#include <array>
 #include "daemon/core/base/text.hpp"
 #include "probes/systems/mysql/mysql_errors.hpp"
 #include "probes/wire/foreign_time.hpp"
@@ -34,6 +36,7 @@ ReplicationChannel read_mysql_channel(const wire::SqlRow& row) {
       static_cast<std::uint16_t>(parse_uint64(either("source_port", "master_port")).value_or(0));
   const auto uuid = either("source_uuid", "master_uuid"),
              receiver = either("replica_io_running", "slave_io_running");
+  constexpr std::array<std::string_view, 3> kWaitsForBackup{"Waiting for backup lock", "Waiting for global read lock", "Waiting for commit lock"};
   const bool by_position = row["auto_position"] == "0";
   const auto applied =
       wire::parse_log_position(either("relay_source_log_file", "relay_master_log_file"),
@@ -53,7 +56,8 @@ ReplicationChannel read_mysql_channel(const wire::SqlRow& row) {
           .log_position = by_position ? applied : std::nullopt,
           .has_until = !row["until_condition"].empty() && row["until_condition"] != "None",
           .received_position = by_position ? received : std::nullopt,
-          .unapplied = received && received == applied ? std::optional<std::uint64_t>(0) : std::nullopt};
+          .unapplied = received && received == applied ? std::optional<std::uint64_t>(0) : std::nullopt,
+.awaits_backup = std::ranges::contains(kWaitsForBackup, either("replica_sql_running_state", "slave_sql_running_state"))};
 }
 
 std::optional<std::uint64_t> MysqlState::count_unapplied() const {

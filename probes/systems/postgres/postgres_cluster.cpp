@@ -281,6 +281,7 @@ void PostgresCluster::add_position(const PostgresSaid& said, Facts& into) const 
     }
     // Without a stream, the standby may have WAL from an archive or from before its restart.
     if (said.receiver && said.receiver->status == "streaming") position.received = said.activity.received;
+    position.is_paused = said.replay_paused == true && position.link == Link::up;
   } else {
     position.link = kept_for(said.member).consumers.link();
     position.forked_from = fork_of(said);
