@@ -15,6 +15,7 @@ bool was_closed(const Error& error) {
 ProbeFailure failure_of(const Error& error) {
   const auto step = error.step();
   if (step == ErrorStep::resolve) return {.word = "name not resolved"};
+  if (error.code() == codes::kTlsStalled) return {.word = "TLS stalled", .host_responded = true};
   switch (error.kind()) {
     case ErrorKind::timeout:
       return {};

@@ -3,10 +3,12 @@
 #include <set>
 
 #include "daemon/core/model/facts.hpp"
+#include "daemon/core/base/error_codes.hpp"
 
 namespace qw {
 
 bool is_lost(const Error& error) {
+  if (error.code() == codes::kTlsStalled) return false;
   return error.kind() == ErrorKind::timeout || error.kind() == ErrorKind::unreachable;
 }
 

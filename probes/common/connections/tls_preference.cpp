@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "daemon/core/base/log.hpp"
+#include "daemon/core/base/error_codes.hpp"
 
 namespace qw::probes {
 namespace {
@@ -80,6 +81,14 @@ Result<void> TlsPreference::with_tls_failure(const Outcome& plain_text) const {
   const auto& error = plain_text.result.error();
   return std::unexpected(
       error.reworded(fmt::format("with TLS: {}; without TLS: {}", tls_failure_->message(), error.message())));
+}
+
+Error stalled_handshake(bool is_optional) {
+  return Error(ErrorKind::timeout,
+               fmt::format("the server accepted TLS, but the handshake timed out: check the MTU of the path{}",
+                           is_optional ? ", or set 'tls: false' to connect without encryption" : ""),
+               codes::kTlsStalled)
+      .at(ErrorStep::tls);
 }
 
 }  // namespace qw::probes

@@ -44,4 +44,8 @@ class TlsPreference {
   bool has_logged_ = false;
 };
 
+/// The error for a handshake that timed out after the server had agreed to TLS. `is_optional` says that the
+/// target has no `tls` key.
+Error stalled_handshake(bool is_optional);
+
 }  // namespace qw::probes

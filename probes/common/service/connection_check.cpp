@@ -158,7 +158,7 @@ void ConnectionCheck::report(const std::string& name, const Member& member, Fact
   const auto& error = member.result.error();
   if (!affects_other_clients(error)) {
     // Certificates have alerts of their own.
-    if (error.step() == ErrorStep::tls) return;
+    if (error.step() == ErrorStep::tls && error.code() != codes::kTlsStalled) return;
     // A gap with the reason `timeout` would mean that a request of this very round has timed out.
     const auto reason = error.kind() == ErrorKind::timeout ? GapReason::unavailable : gap_reason(error);
     into.warnings.push_back(

@@ -12,6 +12,7 @@
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/fact_members.hpp"
 #include "probes/signals/service/service_metrics.hpp"
+#include "daemon/core/model/visibility.hpp"
 
 namespace qw::signals {
 namespace {
@@ -50,7 +51,7 @@ Nanoseconds failover_allowance(const ServiceResult& result, const Traits& traits
 bool is_servers_fault(const Unanswered& member) {
   const auto kind = member.error.kind();
   return kind == ErrorKind::refused ||
-         (kind == ErrorKind::timeout && member.error.step() > ErrorStep::connect);
+         (kind == ErrorKind::timeout && is_lost(member.error) && member.error.step() > ErrorStep::connect);
 }
 
 bool has_other_leader(const Unanswered& server, const Facts& facts) {

@@ -78,6 +78,9 @@ std::optional<net::Mistake> find_mistake(unsigned code, std::string_view text,
 }
 
 /// Kept across a change of members, so that a hung server does not get further connections.
+/// The name of a stalled handshake in the connection limit, which then admits a login in plain text.
+constexpr std::string_view kMysqlTlsRequest = "TLS handshake";
+
 struct MysqlConnectionLimit : net::ConnectionLimit {
   explicit MysqlConnectionLimit(const Clock& clock) : net::ConnectionLimit(clock, Mode::strict) {}
 };
@@ -443,7 +446,8 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
 
 Task<TlsPreference::Outcome> MysqlConnection::log_in(bool with_tls, std::string address,
                                                      std::string statement, SteadyTime deadline) {
-  const auto admitted = co_await limit_->admit(address, statement, deadline);
+  const bool has_stalled = with_tls && limit_->is_hanging(kMysqlTlsRequest);
+  const auto admitted = co_await limit_->admit(address, has_stalled ? std::string(kMysqlTlsRequest) : statement, deadline);
   if (!admitted) co_return TlsPreference::Outcome{admitted};
   auto handle = std::make_shared<Handle>();
   auto& h = *handle;
@@ -490,9 +494,11 @@ Task<Result<void>> MysqlConnection::finish_login(std::shared_ptr<Handle> handle,
     // The server counts a login that we abort, so none begins just before its deadline.
     done = co_await turns_->run(turn, *lane_, deadline - ((deadline - clock_.steady()) / 4));
     if (h.connected == nullptr && h.stalled >= 0) {
-      const Error timeout(ErrorKind::timeout, "timed out while connecting");
-      co_return std::unexpected(login_timed_out(std::exchange(h.stalled, -1), std::move(statement),
-                                                h.stalled_in_tls ? timeout.at(ErrorStep::tls) : timeout));
+      const int socket = std::exchange(h.stalled, -1);
+      co_return std::unexpected(
+          h.stalled_in_tls
+              ? login_timed_out(socket, std::string(kMysqlTlsRequest), stalled_handshake(tls_preference_ != nullptr))
+              : login_timed_out(socket, std::move(statement), {ErrorKind::timeout, "timed out while connecting"}));
     }
   } else {
     h.begin_login(to_.port);

@@ -285,10 +285,8 @@ Task<TlsPreference::Outcome> PostgresConnection::log_in(std::string sslmode, std
 }
 
 Error PostgresConnection::naming_stall(const Error& error) const {
-  if (!ended_in_tls_ || error.kind() != ErrorKind::timeout) return error;
-  return error.reworded(
-      fmt::format("the server accepted TLS, but the handshake timed out: check the MTU of the path{}",
-                  tls_preference_ ? ", or set 'tls: false' to connect without encryption" : ""));
+  const bool has_stalled = ended_in_tls_ && error.kind() == ErrorKind::timeout;
+  return has_stalled ? stalled_handshake(tls_preference_ != nullptr) : error;
 }
 
 bool PostgresConnection::depends_on_tls(const Handle& handle, const Error& error) const {

@@ -72,9 +72,8 @@ PostgresParameters::PostgresParameters(const PostgresLogin& login, const std::st
                   // Binding fails behind a proxy that terminates TLS, and with some kinds of certificate.
                   {"channel_binding", login.sslmode == "prefer" ? "disable" : "prefer"},
                   {"target_session_attrs", "any"}} {
-  // A name is only for the certificate: with one, a server could also have us ask for Kerberos tickets, which
-  // waits for others.
-  if (login.sslmode == "verify-full") {
+  // libpq sends this name in the handshake, unless it is an address, and verifies it with verify-full.
+  if (login.sslmode != "disable") {
     parameters_.push_back({"host", login.server_name.empty() ? to.host : login.server_name});
   }
   if (login.replication) parameters_.push_back({"replication", "true"});
