@@ -1,4 +1,5 @@
 #include "probes/own_delay.hpp"
+#include "daemon/core/base/error_codes.hpp"
 
 #include <algorithm>
 #include <expected>
@@ -33,17 +34,27 @@ bool has_two_unfenced_leaders(const Facts& facts) {
   });
 }
 
+/// Harm that the replies show cannot wait for the daemon's own trouble to end.
+bool is_urgent(const Facts& facts) {
+  return facts.responded.size() > facts.unanswered.size() &&
+         (has_two_unfenced_leaders(facts) || std::ranges::any_of(facts.service, states_outage));
+}
+
 }  // namespace
+
+Result<Facts> unless_short_of_resources(Result<Facts> facts) {
+  if (!facts) return facts;
+  const auto unknown = std::ranges::find_if(
+      facts->unanswered, [](const Unanswered& member) { return member.error.code() == codes::kOwnShortage; });
+  if (unknown == facts->unanswered.end() || is_urgent(*facts)) return facts;
+  return std::unexpected(unknown->error.within("quorumwatch is short of memory or workers"));
+}
 
 bool doubt_timeouts(Facts& facts, const std::set<std::string>& failed_before) {
   const bool has_new_timeout = std::ranges::any_of(facts.unanswered, [&](const Unanswered& member) {
     return member_timed_out(member) && !failed_before.contains(member.member);
   });
-  // Harm that the replies show cannot wait for the delay to end.
-  const bool is_urgent =
-      facts.responded.size() > facts.unanswered.size() &&
-      (has_two_unfenced_leaders(facts) || std::ranges::any_of(facts.service, states_outage));
-  if (facts.responded.empty() || (has_new_timeout && !is_urgent)) return false;
+  if (facts.responded.empty() || (has_new_timeout && !is_urgent(facts))) return false;
   std::erase_if(facts.service, check_timed_out);
   return true;
 }

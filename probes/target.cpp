@@ -168,6 +168,7 @@ Task<std::optional<Round>> Target::measure_unless_delayed(SteadyTime deadline,
 
   const auto question = first_question();
   auto first = co_await probe_->ask(question, started_ + (deadline - started_) / 100 * kFirstLookPercent);
+  first = unless_short_of_resources(std::move(first));
   const auto delay = has_timeout(first) ? own_delay() : OwnDelay::none;
   if (first) {
     const auto before = std::exchange(failed_members_, {});

@@ -96,6 +96,8 @@ void find_target_down(Survey& survey, const Memory& memory) {
     auto text = describe_failed_probes(survey) + quote_errors(survey);
     if (!failures.empty() && !is_not_ready && !is_unreachable)
       text += explain_failure(failures.front().error.kind());
+    if (failures.empty())
+      text += fmt::format(" The reason is {}.", words::quoted(shorten(survey.round().reason, journal::kMaxText)));
     if (may_be_wrong_address) {
       text +=
           " No probe has succeeded since the daemon started or loaded this target, so either the addresses "
@@ -108,7 +110,9 @@ void find_target_down(Survey& survey, const Memory& memory) {
     auto& problem = survey.add(is_down ? ProblemCode::target_down : ProblemCode::target_unobserved, sample,
                                std::move(text));
     problem.entry.statement = "all probes failed: " + shorten(survey.round().reason, journal::kMaxText);
-    if (!is_unreachable) {
+    if (failures.empty()) {
+      problem.first_step = fmt::format("Read the log of quorumwatch, and check the memory and the load of {}.", survey.own_host());
+    } else if (!is_unreachable) {
       problem.first_step = fmt::format(
           "Connect with the system's own client from {}. If that works, compare its address, credentials and "
           "TLS settings with those of quorumwatch.",

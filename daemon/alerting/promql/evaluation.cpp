@@ -32,7 +32,7 @@ Evaluation::Evaluation(const Source& source, Times times, const Options& options
       options_(options),
       times_(times),
       clockwork_(times, options),
-      budget_(options.max_bytes) {
+      budget_(options.max_bytes, options.memory) {
   samples_.most = options.max_samples;
 }
 
@@ -197,6 +197,12 @@ Table Evaluation::table(const Grid& grid) const {
 
 Result<HeldSamples> Evaluation::hold(std::size_t samples) {
   if (samples > samples_.most - std::min(samples_.now, samples_.most)) return too_many_samples(samples_.most);
+  // A sample takes this much until the answer is written.
+  constexpr std::size_t kBytesOfSample = 24;
+  const auto held = samples_.now + samples;
+  if (options_.memory != nullptr && held > most_held_ &&
+      !options_.memory->try_add((held - std::exchange(most_held_, held)) * kBytesOfSample))
+    return too_many_samples(held);
   return HeldSamples(samples_, samples);
 }
 

@@ -125,6 +125,7 @@ class Evaluation {
   Options options_;
   Times times_;
   Clockwork clockwork_;
+  std::size_t most_held_ = 0;  ///< samples at one time
   ByteBudget budget_;
   RowSpace rows_{budget_};
   SampleCount samples_;

@@ -12,6 +12,7 @@
 #include "daemon/alerting/promql/source.hpp"
 #include "daemon/alerting/promql/value.hpp"
 #include "daemon/core/base/error.hpp"
+#include "daemon/core/base/memory_claim.hpp"
 
 namespace qw::promql {
 
@@ -29,6 +30,8 @@ struct Options {
   /// The memory for the labels that an evaluation builds, including those of its result, and for the scalars
   /// of nested expressions.
   std::size_t max_bytes = 128U << 20U;
+  /// If set, it grows with the labels and the samples, and the evaluation fails when it is refused.
+  MemoryClaim* memory = nullptr;
   /// Asked now and then; true ends the evaluation with ErrorKind::timeout. Empty: never.
   std::function<bool()> expired;
 };

@@ -5,8 +5,10 @@
 #include <string>
 #include <string_view>
 #include <vector>
+#include <utility>
 
 #include "daemon/alerting/promql/source.hpp"
+#include "daemon/core/base/memory_claim.hpp"
 
 namespace qw::promql {
 
@@ -40,17 +42,20 @@ class LabelNames {
 /// Counts the memory of an evaluation. Once the limit has been exceeded, it stays exceeded.
 class ByteBudget {
  public:
-  explicit ByteBudget(std::size_t bytes) : left_(bytes) {}
+  explicit ByteBudget(std::size_t bytes, MemoryClaim* shared = nullptr) : left_(bytes), least_left_(bytes), shared_(shared) {}
   bool take(std::size_t bytes) {
     is_exceeded_ = is_exceeded_ || bytes > left_;
     if (!is_exceeded_) left_ -= bytes;
+    if (shared_ != nullptr && left_ < least_left_ && !shared_->try_add(std::exchange(least_left_, left_) - left_))
+      is_exceeded_ = true;
     return !is_exceeded_;
   }
   void release(std::size_t bytes) { left_ += bytes; }
   bool is_exceeded() const { return is_exceeded_; }
 
  private:
-  std::size_t left_;
+  std::size_t left_, least_left_;
+  MemoryClaim* shared_;  ///< has the most that was taken at one time
   bool is_exceeded_ = false;
 };
 

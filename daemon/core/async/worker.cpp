@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "daemon/core/base/duration.hpp"
+#include "daemon/core/base/error_codes.hpp"
 
 namespace qw::async {
 namespace {
@@ -234,11 +235,11 @@ Task<Result<void>> detail::run(WorkerPool* pool, std::function<void()> job, JobO
     co_return Result<void>();
   }
   if (woken) throw_cancelled();
-  co_return fail(ErrorKind::timeout,
-                 awaited.withdraw()
-                     ? fmt::format("not started within {}, because earlier work has not ended",
-                                   spoken_duration(seconds(timeout)))
-                     : fmt::format("not finished within {}", spoken_duration(seconds(timeout))));
+  const auto limit = spoken_duration(seconds(timeout));
+  if (awaited.withdraw())
+    co_return fail(ErrorKind::timeout, fmt::format("not started within {}, because earlier work has not ended", limit),
+                   codes::kOwnShortage);
+  co_return fail(ErrorKind::timeout, fmt::format("not finished within {}", limit));
 }
 
 Task<void> run_borrowed(WorkerPool* pool, std::function<void()> job, IfCancelled if_cancelled) {

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "daemon/core/base/error.hpp"
+#include "daemon/core/base/memory_claim.hpp"
 
 namespace qw {
 
@@ -24,11 +25,17 @@ class JsonArena final : public boost::json::memory_resource {
     const auto padded = (bytes + 7) / 8 * 8;
     if (padded > bytes_left_) throw std::bad_alloc();
     bytes_left_ -= padded;
+    used_ += padded;
+    if (used_ > claim_.bytes() + kClaimStep) claim_.resize(used_);
     return blocks_.allocate(bytes, alignment);
   }
   void do_deallocate(void* /*address*/, std::size_t /*bytes*/, std::size_t /*alignment*/) override {}
   bool do_is_equal(const memory_resource& other) const noexcept override { return this == &other; }
 
+  static constexpr std::size_t kClaimStep = 256U << 10U;
+
+  MemoryClaim claim_;
+  std::size_t used_ = 0;
   boost::json::monotonic_resource blocks_;
   std::size_t bytes_left_ = kMaxParsedJsonBytes;
 };

@@ -1,4 +1,5 @@
 #include "daemon/core/net/reply_memory.hpp"
+#include "daemon/core/base/error_codes.hpp"
 
 #include <fmt/format.h>
 
@@ -20,7 +21,7 @@ ReplyMemory::~ReplyMemory() {
 bool ReplyMemory::try_grow_to(std::size_t bytes) {
   if (has_overdraft_ || bytes <= kFreeBytes + counted_) return true;
   const auto more = bytes - kFreeBytes - counted_;
-  if (shared_reply_bytes + more > kSharedBytes) {
+  if (shared_reply_bytes + more > kSharedBytes + (bytes <= kMediumBytes ? kReservedBytes : 0)) {
     has_overdraft_ = !is_overdraft_taken.exchange(true);
     return has_overdraft_;
   }
@@ -37,13 +38,14 @@ Task<Result<void>> ReplyMemory::grow_to(std::size_t bytes, SteadyTime deadline) 
     // The error must arrive before the caller's own timeout, which would blame the member.
     if (next + kPoll >= deadline)
       co_return fail(
-          ErrorKind::too_large,
+          ErrorKind::internal,
           fmt::format("the reply could not be read in time, because other large replies occupy the "
                       "daemon's limit of {} MiB",
-                      kSharedBytes >> 20U));
+                      kSharedBytes >> 20U), codes::kOwnShortage);
     const bool awake = co_await async::sleep_until(next);
     if (!awake) co_return fail(ErrorKind::canceled, "canceled");
   }
+  if (bytes > claim_.bytes()) claim_.resize(bytes);
   co_return Result<void>();
 }
 

@@ -48,6 +48,7 @@ using FormPtr = std::shared_ptr<const Form>;
 struct Outcome {
   unsigned status = 200;
   std::string body;
+  std::shared_ptr<MemoryClaim> memory = nullptr;  ///< of the body, until it has been sent
 
   void fail(const ApiError& error) {
     status = error.status;
@@ -66,11 +67,24 @@ struct Evaluation {
   std::shared_ptr<const promql::Gathered> source;
 
   void run(Outcome& into) const {
+    constexpr std::size_t kBytesOfPoint = 16, kBytesOfSeries = 64;
+    into.memory = std::make_shared<MemoryClaim>();
+    if (into.memory->try_add((source->points() * kBytesOfPoint) + (source->series() * kBytesOfSeries))) answer(into);
+    if (into.memory->is_refused())
+      into.fail(ApiError(503, "unavailable",
+                         "not enough memory for this query beside the probes and the other queries; try again, or "
+                         "select fewer series"));
+    into.memory->resize(into.body.size());
+  }
+
+  void answer(Outcome& into) const {
     const auto& times = request.times;
-    auto answer = request.range ? evaluate_range(*request.expr, *source, times, request.options)
-                                : evaluate(*request.expr, *source, times.start, request.options);
-    if (!answer) return into.fail(api_error(answer.error()));
-    into.take(answer_json(*answer, request.text, request.limit));
+    auto options = request.options;
+    options.memory = into.memory.get();
+    auto result = request.range ? evaluate_range(*request.expr, *source, times, options)
+                                : evaluate(*request.expr, *source, times.start, options);
+    if (!result) return into.fail(api_error(result.error()));
+    into.take(answer_json(*result, request.text, request.limit, options.memory));
   }
 };
 
@@ -219,6 +233,11 @@ Task<ServerReply> QueryApi::Impl::work(std::function<void(Outcome&)> job, bool c
   auto outcome = co_await std::move(running);
   if (!outcome) co_return error_reply(api_error(outcome.error()));
   auto reply = net::json_reply(outcome->status, std::move(outcome->body));
+  if (outcome->memory) {
+    const auto* const body = reply.body.get();
+    outcome->memory->resize(body->size());
+    reply.body = {body, [owner = reply.body, claim = outcome->memory](const std::string*) {}};
+  }
   reply.headers.emplace_back("Vary", "Accept-Encoding");
   if (compressed) reply.headers.emplace_back("Content-Encoding", "gzip");
   co_return reply;

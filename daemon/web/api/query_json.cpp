@@ -79,10 +79,25 @@ std::unexpected<Error> too_long() {
                                                 kMostBytes >> 20U));
 }
 
-/// Reserves the memory, because a string that grows needs it twice for a moment.
+std::size_t estimate_bytes(const Labels& labels) {
+  std::size_t bytes = 32;
+  for (const auto& [name, value] : labels) bytes += name.size() + value.size() + 6;
+  return bytes;
+}
+
+template <class Value>
+std::size_t estimate_bytes(const Value& value) {
+  constexpr std::size_t kOfPoint = 32;
+  std::size_t bytes = 0;
+  if constexpr (std::is_same_v<Value, promql::Vector>) {
+    for (const auto& sample : value) bytes += estimate_bytes(sample.labels) + kOfPoint;
+  } else if constexpr (std::is_same_v<Value, promql::Matrix>) {
+    for (const auto& series : value) bytes += estimate_bytes(series.labels) + (series.points.size() * kOfPoint);
+  }
+  return bytes;
+}
+
 void append_result(std::string& out, const promql::Vector& vector) {
-  constexpr std::size_t kBytesOfSample = 400;
-  out.reserve(std::min(vector.size() * kBytesOfSample, kMostReserved));
   out += '[';
   for (const auto& sample : vector) {
     if (out.size() > kMostBytes) return;
@@ -98,10 +113,6 @@ void append_result(std::string& out, const promql::Vector& vector) {
 
 /// Lets go of each series once it is written.
 void append_result(std::string& out, promql::Matrix& matrix) {
-  constexpr std::size_t kOfSeries = 200, kOfPoint = 24;
-  std::size_t expected = out.size() + matrix.size() * kOfSeries;
-  for (const auto& series : matrix) expected += series.points.size() * kOfPoint;
-  out.reserve(std::min(expected, kMostReserved));
   out += '[';
   for (auto& series : matrix) {
     if (out.size() > kMostBytes) return;
@@ -208,11 +219,15 @@ std::string error_json(std::string_view type, std::string_view message) {
   });
 }
 
-Result<std::string> answer_json(promql::Answer& answer, std::string_view query, std::size_t limit) {
+Result<std::string> answer_json(promql::Answer& answer, std::string_view query, std::size_t limit, MemoryClaim* memory) {
   auto warnings = annotations(answer, query, promql::Annotation::Kind::warning);
   if (cut(answer.value, limit)) warnings.emplace_back(kTruncated);
+  const auto expected = std::min(std::visit([](const auto& value) { return estimate_bytes(value); }, answer.value), kMostReserved);
+  if (memory != nullptr && !memory->try_add(expected)) return too_long();
   std::string out =
       fmt::format(R"({{"status":"success","data":{{"resultType":"{}","result":)", type_name(answer.value));
+  // A string that grows needs its memory twice for a moment.
+  out.reserve(out.size() + expected);
   std::visit([&out](auto& value) { append_result(out, value); }, answer.value);
   if (out.size() > kMostBytes) return too_long();
   out += '}';

@@ -20,6 +20,7 @@
 #include "daemon/core/async/loose_threads.hpp"
 #include "daemon/core/async/slots.hpp"
 #include "daemon/core/base/log.hpp"
+#include "daemon/core/base/error_codes.hpp"
 
 namespace qw::probes {
 namespace {
@@ -70,7 +71,7 @@ Error no_thread_in_time(HandshakeTurns::Lane lane) {
     quiet_until = now + std::chrono::minutes(1);
     log::warning("the daemon cannot keep up with its logins, so some probes are delayed");
   }
-  return {ErrorKind::timeout, "quorumwatch has too many logins in progress"};
+  return {ErrorKind::timeout, "quorumwatch has too many logins in progress", codes::kOwnShortage};
 }
 
 }  // namespace

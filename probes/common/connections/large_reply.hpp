@@ -13,7 +13,9 @@ template <class T>
 Task<Result<T>> read_reply(async::WorkerPool* pool, std::string body,
                            std::function<Result<T>(std::string_view)> parse) {
   if (pool == nullptr || body.size() < kLargeReplyBytes) co_return parse(body);
-  auto parsing = async::run(pool, [text = std::move(body), parse] { return parse(text); });
+  // A parsed reply can take 25 times its size, so the largest are parsed one at a time.
+  async::JobOptions options{.lane = body.size() > (1U << 20U) ? "large replies" : ""};
+  auto parsing = async::run(pool, [text = std::move(body), parse] { return parse(text); }, std::move(options));
   co_return co_await std::move(parsing);
 }
 

@@ -6,6 +6,7 @@
 
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/service/disk_errors.hpp"
+#include "daemon/core/base/error_codes.hpp"
 
 namespace qw::probes {
 
@@ -40,7 +41,7 @@ CheckResult CheckResult::impossible(GapReason gap, std::string reason) {
 
 CheckResult CheckResult::from(const Error& error) {
   const auto kind = error.kind();
-  if (kind == ErrorKind::canceled) return skipped(error.message());
+  if (kind == ErrorKind::canceled || error.code() == codes::kOwnShortage) return skipped(error.message());
   const bool is_transport = kind == ErrorKind::timeout || kind == ErrorKind::refused;
   // The member has just responded to the probe, so a failure before the request concerns only this
   // connection.
