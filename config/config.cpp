@@ -109,6 +109,7 @@ class FileReader {
       return std::pair(stamp.device, stamp.inode);
     };
     std::set seen{identity(config_.file)};
+    std::size_t bytes = 0;
     for (const auto& pattern : patterns) {
       const auto paths = match_target_files(pattern, config_.file);
       if (!paths) {
@@ -121,6 +122,11 @@ class FileReader {
         if (!text) {
           problem(text.error().message());
         } else if (seen.insert(identity(path)).second) {
+          bytes += text->size();
+          if (bytes > kMaxTargetFileBytes) {
+            problem(fmt::format("the files are larger than {} MiB together; divide the targets among several daemons", kMaxTargetFileBytes >> 20U));
+            return {};
+          }
           out.push_back({.path = path, .text = std::make_shared<const std::string>(std::move(*text))});
         }
       }
@@ -129,13 +135,17 @@ class FileReader {
   }
 
   void read_target_file(const TargetFile& file) {
+    if (target_file_values_ > kMaxTargetFileValues) return;
     config_.target_files.push_back(file);
     Reading reading(file.path, reading_.secrets);
     const auto document = std::make_shared<Document>();
     if (parse_document(*file.text, *document, reading.problems)) {
       const Node* node = document->root();
-      // A file that was truncated by mistake must not end the monitoring of a team's targets in silence.
-      if (node == nullptr) {
+      target_file_values_ += document->size();
+      if (target_file_values_ > kMaxTargetFileValues) {
+        reading.problems.add({}, "", fmt::format("the target files have more than {} values together; divide the targets among several daemons", kMaxTargetFileValues));
+      } else if (node == nullptr) {
+        // A file that was truncated by mistake must not end the monitoring of a team's targets in silence.
         reading.problems.add({}, "", "the file is empty; write 'targets: []' if it has no targets");
       } else if (node->kind == Node::Kind::list) {
         reading.problems.add(node->place, "",
@@ -205,6 +215,7 @@ class FileReader {
 
   Reading reading_;
   const std::vector<TargetFile>* known_files_;
+  std::size_t target_file_values_ = 0;
   std::vector<Problem> problems_elsewhere_;  // in target files
   Config config_;
   DerivedMeshes derived_meshes_;

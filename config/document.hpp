@@ -39,6 +39,7 @@ class Document {
  public:
   /// Null when the text says nothing: it is empty, has only comments, or is a mere `~`.
   const Node* root() const { return root_; }
+  std::size_t size() const { return nodes_.size(); }
 
  private:
   friend class DocumentBuilder;

@@ -28,9 +28,9 @@ std::vector<std::string> patterns_of(const config::Config& config) {
   return patterns;
 }
 
-rules::RuleFile read_rules_for(RulesFor evaluator, std::string_view text, const std::string& file) {
-  if (evaluator == RulesFor::daemon) return rules::read_rule_file(text, file);
-  auto out = rules::read_rule_file_for_prometheus(text, file);
+rules::RuleFile read_rules_for(RulesFor evaluator, std::string_view text, const std::string& file, promql::ParseBudget* budget = nullptr) {
+  if (evaluator == RulesFor::daemon) return rules::read_rule_file(text, file, budget);
+  auto out = rules::read_rule_file_for_prometheus(text, file, budget);
   if (out.problems.empty()) std::ranges::for_each(out.groups, rules::recognize_shipped_rules);
   return out;
 }
@@ -116,6 +116,7 @@ namespace {
 LoadedRules read_rule_files(const std::vector<std::string>& patterns, RulesFor evaluator) {
   LoadedRules out;
   std::set<std::string> seen;
+  promql::ParseBudget budget;
   for (const auto& pattern : patterns) {
     const auto found = expand_pattern(pattern);
     if (has_unreadable_directory(pattern)) {
@@ -133,7 +134,7 @@ LoadedRules read_rule_files(const std::vector<std::string>& patterns, RulesFor e
             {.file = file, .line = 0, .column = 0, .path = "", .text = text.error().message()});
         continue;
       }
-      auto read = read_rules_for(evaluator, *text, file);
+      auto read = read_rules_for(evaluator, *text, file, &budget);
       out.problems.insert(out.problems.end(), read.problems.begin(), read.problems.end());
       const auto holds_rules = [](const rules::RuleGroup& group) { return !group.rules.empty(); };
       if (read.problems.empty() && std::ranges::none_of(read.groups, holds_rules)) out.idle.push_back(file);

@@ -104,6 +104,11 @@ ExprPtr Parser::make(Span span, ValueType type, Expr::Node node, std::uint32_t b
     fail(span, fmt::format("nested deeper than {} levels", kMaxDepth));
     return nullptr;
   }
+  if (budget().nodes == 0) {
+    fail(span, fmt::format("more than {} selectors, numbers, operators and calls in all; remove or shorten expressions", ParseBudget::kMaxNodes));
+    return nullptr;
+  }
+  --budget().nodes;
   auto made = std::make_unique<Expr>();
   made->span = span;
   made->type = type;
@@ -112,18 +117,18 @@ ExprPtr Parser::make(Span span, ValueType type, Expr::Node node, std::uint32_t b
   return made;
 }
 
-Parsed<ExprPtr> parse(std::string_view text) {
+Parsed<ExprPtr> parse(std::string_view text, ParseBudget* budget) {
   if (text.size() > kMaxText) return too_long(text);
-  Parser parser(text);
+  Parser parser(text, budget);
   auto expr = parser.expression();
   if (parser.failed()) return std::unexpected(parser.take_error());
   if (auto error = check(*expr, text)) return std::unexpected(std::move(*error));
   return expr;
 }
 
-Parsed<std::vector<store::Matcher>> parse_matchers(std::string_view text) {
+Parsed<std::vector<store::Matcher>> parse_matchers(std::string_view text, ParseBudget* budget) {
   if (text.size() > kMaxText) return too_long(text);
-  Parser parser(text);
+  Parser parser(text, budget);
   auto selector = parser.selector();
   parser.expect_end();
   if (parser.failed()) return std::unexpected(parser.take_error());

@@ -26,12 +26,22 @@ inline constexpr std::size_t kMaxDepth = 100;
 /// Longer texts are refused.
 inline constexpr std::size_t kMaxText = 1 << 20;
 
+/// What one or several expressions may still contain. The parser counts it down, and fails beyond it.
+struct ParseBudget {
+  static constexpr std::size_t kMaxNodes = 200'000;
+  /// For a query. Each is compiled by the parser, and again by the store on the event loop.
+  static constexpr std::size_t kMaxPatterns = 64;
+
+  std::size_t nodes = kMaxNodes;
+  std::size_t patterns = SIZE_MAX;
+};
+
 /// A whole expression, types checked. What we do not support (native histograms, experimental functions) is
 /// refused with a message that says so.
-Parsed<ExprPtr> parse(std::string_view text);
+Parsed<ExprPtr> parse(std::string_view text, ParseBudget* budget = nullptr);
 
 /// `{a="b",c=~"d"}` or `name{...}`: what /api/v1/series takes.
-Parsed<std::vector<store::Matcher>> parse_matchers(std::string_view text);
+Parsed<std::vector<store::Matcher>> parse_matchers(std::string_view text, ParseBudget* budget = nullptr);
 
 /// "5m", "1h30m", "90s", "0": as Prometheus writes durations.
 Parsed<Millis> parse_duration(std::string_view text);

@@ -15,7 +15,7 @@ namespace qw::promql {
 /// error is kept; after it every function gives null and no text is read any more.
 class Parser {
  public:
-  explicit Parser(std::string_view text) : text_(text), lexer_(text) {}
+  explicit Parser(std::string_view text, ParseBudget* budget = nullptr) : text_(text), lexer_(text), shared_budget_(budget) {}
 
   ExprPtr expression();
   /// `name{...}` or `{...}`; nothing after an error.
@@ -68,8 +68,12 @@ class Parser {
   /// "unexpected X in CONTEXT, expected EXPECTED" about the next token.
   void unexpected(std::string_view context = {}, std::string_view expected = {});
 
+  ParseBudget& budget() { return shared_budget_ != nullptr ? *shared_budget_ : own_budget_; }
+
   std::string_view text_;
   Lexer lexer_;
+  ParseBudget own_budget_;
+  ParseBudget* shared_budget_;
   std::optional<Token> next_;
   std::optional<ParseError> error_;
   std::size_t last_end_ = 0;      // of the last token taken

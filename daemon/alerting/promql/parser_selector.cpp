@@ -131,6 +131,11 @@ bool Parser::matcher(std::vector<store::Matcher>& into) {
                   .type = *type,
                   .value = std::move(value.value)});
   if (*type == store::MatchType::equal || *type == store::MatchType::not_equal) return true;
+  if (budget().patterns == 0) {
+    fail(value.span, fmt::format("more than {} regular expressions", ParseBudget::kMaxPatterns));
+    return false;
+  }
+  --budget().patterns;
   const auto pattern = Pattern::compile(into.back().value);
   if (pattern) return true;
   fail({.begin = label.span.begin, .end = value.span.end},

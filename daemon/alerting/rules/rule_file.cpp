@@ -17,7 +17,7 @@ namespace {
 
 class Reader {
  public:
-  Reader(std::string_view text, const std::string& file) : reading_(text, file), file_(file) {}
+  Reader(std::string_view text, const std::string& file, promql::ParseBudget& budget) : reading_(text, file), file_(file), budget_(&budget) {}
 
   RuleFile read() {
     config::Document document;
@@ -113,8 +113,9 @@ class Reader {
       return;
     }
     rule.text = *text;
-    auto parsed = promql::parse(*text);
+    auto parsed = promql::parse(*text, budget_);
     if (!parsed) {
+      if (budget_->nodes == 0 && std::exchange(is_exhausted_, true)) return;
       const auto& error = parsed.error();
       return reading_.add(*node, error.span.begin, fields.path_of("expr"),
                           "could not parse expression: " + error.print(*text));
@@ -170,17 +171,20 @@ class Reader {
 
   YamlReading reading_;
   std::string file_;
+  promql::ParseBudget* budget_;
+  bool is_exhausted_ = false;  // the budget is, which one problem reports
   std::map<std::string, std::size_t> names_;  // of groups, and their lines
 };
 
 }  // namespace
 
-RuleFile read_rule_file_for_prometheus(std::string_view text, const std::string& file) {
-  return Reader(text, file).read();
+RuleFile read_rule_file_for_prometheus(std::string_view text, const std::string& file, promql::ParseBudget* budget) {
+  promql::ParseBudget own;
+  return Reader(text, file, budget != nullptr ? *budget : own).read();
 }
 
-RuleFile read_rule_file(std::string_view text, const std::string& file) {
-  auto out = read_rule_file_for_prometheus(text, file);
+RuleFile read_rule_file(std::string_view text, const std::string& file, promql::ParseBudget* budget) {
+  auto out = read_rule_file_for_prometheus(text, file, budget);
   if (!out.problems.empty()) return out;
   std::ranges::for_each(out.groups, recognize_shipped_rules);
   std::ranges::for_each(out.groups, inline_scraped_series);

@@ -26,10 +26,9 @@ void leave_if_threads_hang(int code) {
 }
 
 Result<std::string> claim_user_state(const std::string& config_file, StorageDirectory& storage) {
-  const auto root = user_state_root();
-  if (root.empty()) return fail(ErrorKind::config, "this user has no home directory");
-  const auto state = user_state(root, config_file);
-  if (const auto created = create_user_state(state); !created) return std::unexpected(created.error());
+  const auto prepared = prepare_user_state(config_file);
+  if (!prepared) return std::unexpected(prepared.error());
+  const auto& state = *prepared;
   if (const auto claimed = storage.claim(state.path); !claimed) return std::unexpected(claimed.error());
   if (!storage.is_locked()) return fail(ErrorKind::config, "cannot lock " + state.path);
   return state.path;

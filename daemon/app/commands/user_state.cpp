@@ -8,6 +8,9 @@
 #include <cstdlib>
 #include <filesystem>
 #include <system_error>
+#include <future>
+#include <thread>
+#include <chrono>
 
 #include "daemon/app/storage_directory.hpp"
 #include "daemon/core/base/text.hpp"
@@ -70,6 +73,21 @@ Result<void> create_user_state(const UserState& state) {
   if (!state.config_file.empty())
     std::filesystem::create_symlink(state.config_file, directory / kConfigLink, ignored);
   return {};
+}
+
+Result<UserState> prepare_user_state(const std::string& config_file) {
+  constexpr auto kPatience = std::chrono::seconds(2);
+  std::packaged_task<Result<UserState>()> task([config_file]() -> Result<UserState> {
+    const auto root = user_state_root();
+    if (root.empty()) return fail(ErrorKind::config, "this user has no home directory");
+    const auto state = user_state(root, config_file);
+    return create_user_state(state).transform([&state] { return state; });
+  });
+  auto outcome = task.get_future();
+  std::thread(std::move(task)).detach();
+  if (outcome.wait_for(kPatience) != std::future_status::ready)
+    return fail(ErrorKind::timeout, "the file system of the home directory does not respond");
+  return outcome.get();
 }
 
 std::optional<UserState> latest_user_state(const std::string& root) {

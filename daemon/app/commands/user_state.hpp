@@ -26,6 +26,9 @@ UserState user_state(const std::string& root, const std::string& config_file);
 /// Creates the directory and its parents, readable only by the user. Fails if it cannot be written.
 Result<void> create_user_state(const UserState& state);
 
+/// Finds and creates the directory for a configuration. It gives up if the file system hangs.
+Result<UserState> prepare_user_state(const std::string& config_file);
+
 /// The directory in which a daemon last started or stopped.
 std::optional<UserState> latest_user_state(const std::string& root);
 

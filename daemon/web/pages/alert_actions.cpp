@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <array>
+#include <fmt/ranges.h>
+#include <vector>
 
 #include "daemon/core/base/percent.hpp"
 #include "daemon/web/pages/problem_lines.hpp"
@@ -12,18 +14,31 @@
 namespace qw::status {
 namespace {
 
+/// Alertmanager knows only these three escapes.
+std::string equality_matcher(std::string_view name, std::string_view value) {
+  auto out = fmt::format("{}=\"", name);
+  for (const char letter : value) {
+    if (letter == '\\' || letter == '"' || letter == '\n') out += '\\';
+    out += letter == '\n' ? 'n' : letter;
+  }
+  return out + '"';
+}
+
 /// The same silence as in deploy/quorumwatch.tmpl: it covers all daemons' copies of the alert, but no worse
 /// harm.
 std::string silence_url(std::string_view alertmanager, const AlertView& alert) {
   constexpr std::array<std::string_view, 6> kOmitted{"daemon",     "node",   "pod",
                                                      "prometheus", "sender", "worsened"};
-  auto filter = fmt::format("alertname={:?},severity={:?},worsened={:?}", alert.name,
-                            journal::name(alert.severity), alert.worsened);
-  if (!alert.target.name.empty())
-    filter += fmt::format(",system={:?},target={:?}", alert.target.system, alert.target.name);
-  for (const auto& [name, value] : alert.labels) {
-    if (!std::ranges::contains(kOmitted, name)) filter += fmt::format(",{}={:?}", name, value);
+  std::vector matchers{equality_matcher("alertname", alert.name), equality_matcher("severity", journal::name(alert.severity)),
+                       equality_matcher("worsened", alert.worsened)};
+  if (!alert.target.name.empty()) {
+    matchers.push_back(equality_matcher("system", alert.target.system));
+    matchers.push_back(equality_matcher("target", alert.target.name));
   }
+  for (const auto& [name, value] : alert.labels) {
+    if (!std::ranges::contains(kOmitted, name)) matchers.push_back(equality_matcher(name, value));
+  }
+  const auto filter = fmt::to_string(fmt::join(matchers, ","));
   if (alertmanager.ends_with('/')) alertmanager.remove_suffix(1);
   return fmt::format("{}/#/silences/new?filter={}", alertmanager, percent_encode("{" + filter + "}"));
 }

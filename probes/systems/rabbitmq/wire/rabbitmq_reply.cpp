@@ -174,13 +174,9 @@ Result<std::vector<RabbitmqNode>> parse_rabbitmq_nodes(std::string_view body) {
     const auto alarm = [&node](std::string_view key) {
       return node.has(key) ? std::optional(node.flag(key)) : std::nullopt;
     };
-    const auto is_used_up = [&node](std::string_view used, std::string_view total) {
-      return node.if_count(total) > 0U && node.if_count(used) >= node.if_count(total);
-    };
     out.push_back({node.name("name"), node.flag("running"), runs("mnesia"), node.names("partitions"),
                    runs("khepri"), alarm("mem_alarm"), alarm("disk_free_alarm"),
-                   node.if_count("uptime").transform(&bounded_time<std::chrono::milliseconds>),
-                   is_used_up("sockets_used", "sockets_total") || is_used_up("fd_used", "fd_total")});
+                   node.if_count("uptime").transform(&bounded_time<std::chrono::milliseconds>)});
     const bool counts_sockets = node.if_count("sockets_total") > 0U;
     out.back().descriptors = node.if_count(counts_sockets ? "sockets_used" : "fd_used").value_or(0);
     out.back().max_descriptors = node.if_count(counts_sockets ? "sockets_total" : "fd_total").value_or(0);
