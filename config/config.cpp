@@ -124,7 +124,9 @@ class FileReader {
         } else if (seen.insert(identity(path)).second) {
           bytes += text->size();
           if (bytes > kMaxTargetFileBytes) {
-            problem(fmt::format("the files are larger than {} MiB together; divide the targets among several daemons", kMaxTargetFileBytes >> 20U));
+            problem(fmt::format(
+                "the files are larger than {} MiB together; divide the targets among several daemons",
+                kMaxTargetFileBytes >> 20U));
             return {};
           }
           out.push_back({.path = path, .text = std::make_shared<const std::string>(std::move(*text))});
@@ -143,7 +145,10 @@ class FileReader {
       const Node* node = document->root();
       target_file_values_ += document->size();
       if (target_file_values_ > kMaxTargetFileValues) {
-        reading.problems.add({}, "", fmt::format("the target files have more than {} values together; divide the targets among several daemons", kMaxTargetFileValues));
+        reading.problems.add({}, "",
+                             fmt::format("the target files have more than {} values together; divide the "
+                                         "targets among several daemons",
+                                         kMaxTargetFileValues));
       } else if (node == nullptr) {
         // A file that was truncated by mistake must not end the monitoring of a team's targets in silence.
         reading.problems.add({}, "", "the file is empty; write 'targets: []' if it has no targets");

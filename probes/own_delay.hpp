@@ -16,8 +16,8 @@ enum class OwnDelay : std::uint8_t {
   lasting,  ///< Discarding more rounds could hide an outage, so timeouts count, and they mention the delay.
 };
 
-/// Fails if a member's reply is missing because of the daemon's own shortage. The other replies cannot be judged
-/// without blaming that member, so the whole target is unknown.
+/// Fails if a member's reply is missing because of the daemon's own shortage. The other replies cannot be
+/// judged without blaming that member, so the whole target is unknown.
 Result<Facts> unless_short_of_resources(Result<Facts> facts);
 
 bool has_timeout(const Result<Facts>& facts);

@@ -148,7 +148,8 @@ Target::Target(TargetId id, std::unique_ptr<Probe> probe, const Clock& clock, Ea
       probe_(std::move(probe)),
       clock_(clock),
       earlier_(std::move(earlier)),
-      samples_(id_.system, id_.name) {}
+      samples_(id_.system, id_.name),
+      overflow_(id_.system, id_.name) {}
 
 Task<Round> Target::measure(SteadyTime deadline) {
   auto measuring = measure_unless_delayed(deadline, [] { return OwnDelay::none; });
@@ -295,7 +296,9 @@ Round Target::abandon(std::string_view reason) {
 void Target::apply_tuning() {
   thread_.check();
   const auto& tuning = pod_hosts_.apply(tuning_);
-  if (samples_.tuning() != tuning) samples_.set_tuning(tuning);
+  if (samples_.tuning() == tuning) return;
+  samples_.set_tuning(tuning);
+  overflow_.set_tuning(tuning);
 }
 
 Round Target::new_round() const {
@@ -374,12 +377,14 @@ void Target::finish(Round& round) {
   const auto always_present = 1 + labelled + reachability_.report(samples_);
   keep_one_each(round);
   const bool judged = round.success || !round.facts->unanswered.empty();
-  if (judged) judgement_.report(round.finished, samples_);
+  if (judged) judgement_.report(round.finished, samples_, round.success ? &overflow_ : nullptr);
   if (round.success) round.partitions = judgement_.take_partitions();
   if (judged) round.requests = judgement_.requests();
   if (judged) judgement_.add_readings(round.facts->readings);
   add_readings(round.facts->readings, samples_);
   if (round.success) judgement_.add_gaps(round.facts->warnings);
+  overflow_.add_gaps(round.facts->warnings);
+  round.unexported = overflow_.take();
   if (round.success && !round.facts->traits.listing_deferred) round.consumers = judgement_.consumers();
   gaps_.report(round.facts->warnings, round.finished, samples_);
   fault_texts_.report(*round.facts, round.success, samples_);

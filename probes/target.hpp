@@ -111,6 +111,7 @@ class Target {
   SteadyTime requested_until_;
   std::set<std::string> failed_members_;  ///< in the last round that was not doubted, and ever since
   Samples samples_;
+  signals::ConsumerOverflow overflow_;
   TuningPtr tuning_;
   PodHosts pod_hosts_;
   std::uint64_t rounds_ = 0;

@@ -72,11 +72,11 @@ std::vector<TrainQuestion> Judgement::ask_trains() const {
   return round_trips_.ask_trains();
 }
 
-void Judgement::report(SteadyTime now, Samples& out) {
+void Judgement::report(SteadyTime now, Samples& out, ConsumerOverflow* overflow) {
   scopes_.report(now, views_.report(now), out);
   lock_claims_.report(out);
-  consumer_lag_.report(now, out);
-  backlogs_.report(now, out);
+  consumer_lag_.report(now, out, overflow);
+  backlogs_.report(now, out, overflow);
   round_trips_.report(now, out);
   safety_margin_.report(member_round_trips_.report(now, out), out);
   clocks_.report(now, out);

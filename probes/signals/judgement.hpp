@@ -52,7 +52,7 @@ class Judgement {
   /// Forgets all members but these: the others are no longer members. After the first look of a round.
   void keep_only(const MemberNames& members);
   /// What the round comes to. `now`: the end of the round.
-  void report(SteadyTime now, Samples& out);
+  void report(SteadyTime now, Samples& out, ConsumerOverflow* overflow = nullptr);
   /// Appends the results that name nodes or reasons, which the caller exports. After report().
   void add_readings(std::vector<Reading>& into) const;
   /// Appends a warning for each size limit that kept facts from being judged or exported. After report().

@@ -290,11 +290,13 @@ void extend_probe_streaks(MemberState& member, bool is_server, const Round& roun
   const bool rejected = kind == ErrorKind::rejected && !member.pinged;
   member.up.note(!kind, round);
   member.replies.note(!kind || (refused && step != ErrorStep::resolve) || rejected ||
-                          kind == ErrorKind::protocol || kind == ErrorKind::too_large || (kind == ErrorKind::timeout && !unreachable),
+                          kind == ErrorKind::protocol || kind == ErrorKind::too_large ||
+                          (kind == ErrorKind::timeout && !unreachable),
                       round);
   member.unreachable.note(unreachable, round);
   member.down.note(unreachable || refused, round);
-  member.accepted.note(is_server && unreachable && kind == ErrorKind::timeout && step > ErrorStep::connect, round);
+  member.accepted.note(is_server && unreachable && kind == ErrorKind::timeout && step > ErrorStep::connect,
+                       round);
   member.has_accepted = unreachable && (member.has_accepted || member.accepted.rounds > 1);
   member.rejecting.note(rejected, round);
   if (refused || member.down.rounds > 1) member.last_down = round.finished;

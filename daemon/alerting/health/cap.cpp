@@ -14,7 +14,8 @@ struct Quota {
 
 /// The labels that do not name the subject may route the alert to another team.
 std::pair<const Code*, std::string> quota_key(const Problem& problem) {
-  std::string team;
+  // Leftovers must not use up the quota of the consumers that are in use.
+  std::string team = problem.is_expected ? "expected\n" : "";
   for (const auto& [name, value] : problem.labels) {
     if (name != "host" && std::ranges::count(kIdentityLabels, name) == 0)
       team.append(name).append("=").append(value).append("\n");

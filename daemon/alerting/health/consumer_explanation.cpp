@@ -173,6 +173,7 @@ std::string explain_consumer(const Round& round, const ConsumerHistories& histor
                              std::string_view consumer) {
   constexpr std::size_t kMaxTopics = 10;
   auto rows = consumers_of(round.samples);
+  if (round.unexported) std::ranges::move(consumers_of(round.unexported->samples), std::back_inserter(rows));
   std::erase_if(
       rows, [consumer](const ConsumerRow& row) { return consumer_name(row.group, row.topic) != consumer; });
   std::string out;

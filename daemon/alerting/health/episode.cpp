@@ -85,7 +85,8 @@ void count_unknown_time(Episode& episode, Problem& problem, double elapsed) {
 
 /// The page about a member that stays down is not endless, and neither is an alert whose symptom is gone.
 bool is_bounded(const Problem& problem) {
-  return problem.severity == Severity::critical || problem.code->has_timers_of_page() || has_lost_symptom(problem);
+  return problem.severity == Severity::critical || problem.code->has_timers_of_page() ||
+         has_lost_symptom(problem);
 }
 bool is_given_up(const Problem& problem) {
   return is_bounded(problem) && problem.unconfirmed >= seconds(kLongestUnknown);
@@ -463,8 +464,7 @@ Labels identity_of(const Problem& problem) {
 Episodes::key_type episode_key(const Problem& problem) {
   const auto group = problem.code->group;
   if (group == Group::cause || group == Group::consumer) return {group, identity_of(problem)};
-  if (group != Group::none)
-    return {group, Labels{{"scope", std::string(problem.labels.get("scope"))}}};
+  if (group != Group::none) return {group, Labels{{"scope", std::string(problem.labels.get("scope"))}}};
   auto labels = identity_of(problem);
   labels.set("code", problem.code->name);
   return {group, std::move(labels)};

@@ -27,7 +27,8 @@ bool shows_nothing(Survey& survey, std::string_view member, std::string_view kin
   // The member was removed from the target.
   if (!member.empty() && !survey.is_member(member)) return false;
   if (kind == kOwnCheck)
-    return !member.empty() && (is_read ? !survey.has_completed("read") : !has_lost_leadership(survey, member));
+    return !member.empty() &&
+           (is_read ? !survey.has_completed("read") : !has_lost_leadership(survey, member));
   // The request that would have repeated the statement may be the one that failed.
   if (kind == kStatement) return !is_read && survey.coverage().incomplete.contains(member);
   return observe_counter(survey, member, kind) == Observed::nothing;

@@ -108,7 +108,8 @@ void Folds::advance_alerts(Episodes& episodes, const Diagnosis& diagnosis, const
         problem.progress = Progress::absent;
         problem.pending_for = 0;
       } else if (problem.state != State::unknown) {
-        // A problem that was stored before a restart may have ended, so only an observation advances its alert.
+        // A problem that was stored before a restart may have ended, so only an observation advances its
+        // alert.
         if (problem.progress == Progress::pending) problem.pending_for += elapsed;
         // The alert fires in the round that is nearest to the end of the hold.
         const bool is_due = problem.pending_for + elapsed / 2 >= policy.hold_of(*problem.code);

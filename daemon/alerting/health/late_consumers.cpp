@@ -129,6 +129,7 @@ void add_lag_warning(Survey& survey, const Sample* sample, double lag, const Con
   const auto* const status = survey.find(metric::kConsumerStatus, consumer_of(sample));
   auto& warning = survey.add(ProblemCode::consumer_lagging, sample, "", {"status"});
   warning.value = lag;
+  warning.is_expected = limits.expectation != Expectation::none;
   // A configured threshold has no exceptions.
   if (limits.is_warning_default && status != nullptr)
     warning.implied_by = consumer_status(label(status, "status"));

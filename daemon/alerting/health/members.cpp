@@ -3,13 +3,13 @@
 #include <algorithm>
 
 #include "daemon/alerting/health/evidence.hpp"
+#include "daemon/alerting/health/failed_requests.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/member_states.hpp"
 #include "daemon/core/base/prose.hpp"
 #include "daemon/core/base/words.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/visibility.hpp"
-#include "daemon/alerting/health/failed_requests.hpp"
 
 namespace qw::health {
 namespace {

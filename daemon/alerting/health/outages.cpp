@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "daemon/alerting/health/evidence.hpp"
+#include "daemon/alerting/health/failed_requests.hpp"
 #include "daemon/alerting/health/finders.hpp"
 #include "daemon/alerting/health/member_states.hpp"
 #include "daemon/core/base/duration.hpp"
@@ -14,7 +15,6 @@
 #include "daemon/core/model/facts.hpp"
 #include "daemon/core/model/metric_names.hpp"
 #include "daemon/core/model/visibility.hpp"
-#include "daemon/alerting/health/failed_requests.hpp"
 
 namespace qw::health {
 namespace {
@@ -97,7 +97,8 @@ void find_target_down(Survey& survey, const Memory& memory) {
     if (!failures.empty() && !is_not_ready && !is_unreachable)
       text += explain_failure(failures.front().error.kind());
     if (failures.empty())
-      text += fmt::format(" The reason is {}.", words::quoted(shorten(survey.round().reason, journal::kMaxText)));
+      text +=
+          fmt::format(" The reason is {}.", words::quoted(shorten(survey.round().reason, journal::kMaxText)));
     if (may_be_wrong_address) {
       text +=
           " No probe has succeeded since the daemon started or loaded this target, so either the addresses "
@@ -111,7 +112,8 @@ void find_target_down(Survey& survey, const Memory& memory) {
                                std::move(text));
     problem.entry.statement = "all probes failed: " + shorten(survey.round().reason, journal::kMaxText);
     if (failures.empty()) {
-      problem.first_step = fmt::format("Read the log of quorumwatch, and check the memory and the load of {}.", survey.own_host());
+      problem.first_step = fmt::format(
+          "Read the log of quorumwatch, and check the memory and the load of {}.", survey.own_host());
     } else if (!is_unreachable) {
       problem.first_step = fmt::format(
           "Connect with the system's own client from {}. If that works, compare its address, credentials and "
@@ -525,7 +527,8 @@ Judgement judge_outage(const Problem& open, Survey& survey) {
     return {State::unknown};
   if (!is_served && has_lost_permission(open, survey) && survey.select(open.metric).empty())
     return {State::unknown};
-  return unless_idle({has_working_leader(open, survey) ? State::healthy : state_of_subject(open, survey)}, open, survey);
+  return unless_idle({has_working_leader(open, survey) ? State::healthy : state_of_subject(open, survey)},
+                     open, survey);
 }
 
 }  // namespace qw::health

@@ -177,6 +177,7 @@ struct Problem {
   std::optional<double> backlog = {};  ///< the messages of a stalled consumer
   /// The harm has built up within this many seconds, so an earlier occurrence has left nothing behind.
   std::optional<double> built_up_in = {};
+  bool is_expected = false;  ///< its consumer is expected to run
   /// The requests whose failure showed the problem, by member and RequestEvidence::kind.
   std::set<std::pair<std::string, std::string>> failed_requests = {};
 

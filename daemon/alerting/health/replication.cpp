@@ -65,9 +65,11 @@ bool is_only_paused(Survey& survey, const ReplicaRow& row) {
   };
   return std::ranges::any_of(survey.round().facts->positions,
                              [&row](const ReplicaPosition& position) {
-                               return position.is_paused && position.member == row.member && position.scope == row.scope;
+                               return position.is_paused && position.member == row.member &&
+                                      position.scope == row.scope;
                              }) &&
-         std::ranges::none_of(survey.select(metric::kReplicationLagLocation, "member", row.member), is_unreceived);
+         std::ranges::none_of(survey.select(metric::kReplicationLagLocation, "member", row.member),
+                              is_unreceived);
 }
 
 void add_lag(Survey& survey, ProblemCode code, const Sample* sample, const ReplicaRow& row) {
@@ -75,7 +77,8 @@ void add_lag(Survey& survey, ProblemCode code, const Sample* sample, const Repli
   const bool is_paused =
       !survey.select(metric::kPostgresReplayPaused, "member", row.member, is_positive).empty();
   auto place = locate_lag(survey, row, is_down);
-  if (is_paused || is_only_paused(survey, row)) place.first_step = "Find out why the replay was paused before you resume it.";
+  if (is_paused || is_only_paused(survey, row))
+    place.first_step = "Find out why the replay was paused before you resume it.";
   const std::string precision = row.lower_bound == 1.0 ? "at least" : "about";
   const auto lag = fmt::format("{} {}", precision, words::duration(sample->value));
   auto& problem =
@@ -115,7 +118,8 @@ void find_lagging_replicas(Survey& survey) {
         rows[name_in_scope(row.member, row.scope)] = row;
     }
     const auto& row = rows[name_in_scope(label(sample, "member"), label(sample, "scope"))];
-    if (sample->value > critical && (is_configured || !is_only_paused(survey, row))) add_lag(survey, ProblemCode::replication_lag_long, sample, row);
+    if (sample->value > critical && (is_configured || !is_only_paused(survey, row)))
+      add_lag(survey, ProblemCode::replication_lag_long, sample, row);
     if (sample->value > warning) add_lag(survey, ProblemCode::replication_lag, sample, row);
   }
 }
@@ -247,7 +251,8 @@ Judgement judge_replica_lag(const Problem& open, Survey& survey) {
   const auto* const lag = survey.find(metric::kReplicationLagSeconds, open.labels);
   const bool is_measured = lag != nullptr;
   // A pause starts no page, but it is no recovery either.
-  if (is_measured && lag->value > threshold) return {open.stage == Stage::reported ? State::unknown : State::healthy};
+  if (is_measured && lag->value > threshold)
+    return {open.stage == Stage::reported ? State::unknown : State::healthy};
   const auto* const bound = survey.find(metric::kReplicationLagIsLowerBound, open.labels);
   const bool is_lower_bound = bound != nullptr && bound->value > 0 && !std::isinf(threshold);
   // If the leader is missing, the lag is absent or only a lower bound, and depends on the other members.

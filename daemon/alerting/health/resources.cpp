@@ -125,13 +125,16 @@ void find_unavailable_resources(Survey& survey) {
 
 Judgement judge_backend(const Problem& open, Survey& survey) {
   const auto judgement = judge_by_sample(open, survey);
-  if (judgement.state != State::healthy || open.metric != metric::kBackendAllRequestsFailing) return judgement;
+  if (judgement.state != State::healthy || open.metric != metric::kBackendAllRequestsFailing)
+    return judgement;
   const auto has_sample = [&](std::string_view name, Survey::Test test) {
-    return std::ranges::any_of(survey.select(name, "backend", open.labels.get("backend"), test),
-                               [&open](const Sample* sample) { return label(sample, "member") == open.labels.get("member"); });
+    return std::ranges::any_of(
+        survey.select(name, "backend", open.labels.get("backend"), test),
+        [&open](const Sample* sample) { return label(sample, "member") == open.labels.get("member"); });
   };
   // The series of the failures disappears when the backend gets no requests.
-  const bool is_idle = !has_sample(open.metric, nullptr) && has_sample(metric::kBackendUsableServers, is_positive);
+  const bool is_idle =
+      !has_sample(open.metric, nullptr) && has_sample(metric::kBackendUsableServers, is_positive);
   return is_idle ? Judgement{State::unknown, Doubt::idle} : judgement;
 }
 

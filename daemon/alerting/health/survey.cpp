@@ -41,17 +41,21 @@ Survey::Selection Survey::select(std::string_view metric, Test test) const {
   const auto consider = [&](const Sample& sample) {
     if (test == nullptr || test(sample.value)) out.push_back(&sample);
   };
-  if (!round_->layout) {
+  const auto search = [&](const PageLayout& layout, std::span<const Sample> samples) {
+    for (const auto& run : layout.runs()) {
+      if (run.family->name != metric) continue;
+      for (const auto& line : layout.lines().subspan(run.begin, run.end - run.begin))
+        consider(samples[line.sample]);
+    }
+  };
+  if (round_->layout) {
+    search(*round_->layout, round_->samples);
+  } else {
     for (const auto& sample : round_->samples) {
       if (sample.series->family->name == metric) consider(sample);
     }
-    return out;
   }
-  for (const auto& run : round_->layout->runs()) {
-    if (run.family->name != metric) continue;
-    for (const auto& line : round_->layout->lines().subspan(run.begin, run.end - run.begin))
-      consider(round_->samples[line.sample]);
-  }
+  if (const auto& more = round_->unexported) search(*more->layout, more->samples);
   return out;
 }
 
@@ -88,7 +92,7 @@ const Sample* Survey::find(std::string_view metric, const Labels& subject) {
 }
 
 const Coverage& Survey::coverage() {
-  if (!coverage_) coverage_ = Coverage::of(*round_);
+  if (!coverage_) coverage_ = Coverage::of(*round_, Coverage::Reader::verdict);
   return *coverage_;
 }
 

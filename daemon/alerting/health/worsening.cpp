@@ -23,9 +23,7 @@ bool is_outage_of_whole(const Problem& problem) {
 std::string_view worse_kind(const Problem& problem, const Problem& lesser) {
   using enum ProblemCode;
   const auto id = lesser.code->id;
-  if (is_outage_of_whole(problem) &&
-      (id == target_unobserved || id == shard_alarm_active))
-    return "outage";
+  if (is_outage_of_whole(problem) && (id == target_unobserved || id == shard_alarm_active)) return "outage";
   return problem.code->id == partitions_leaderless && id == under_min_isr ? "offline" : "";
 }
 

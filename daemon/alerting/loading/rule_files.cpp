@@ -28,7 +28,8 @@ std::vector<std::string> patterns_of(const config::Config& config) {
   return patterns;
 }
 
-rules::RuleFile read_rules_for(RulesFor evaluator, std::string_view text, const std::string& file, promql::ParseBudget* budget = nullptr) {
+rules::RuleFile read_rules_for(RulesFor evaluator, std::string_view text, const std::string& file,
+                               promql::ParseBudget* budget = nullptr) {
   if (evaluator == RulesFor::daemon) return rules::read_rule_file(text, file, budget);
   auto out = rules::read_rule_file_for_prometheus(text, file, budget);
   if (out.problems.empty()) std::ranges::for_each(out.groups, rules::recognize_shipped_rules);

@@ -105,7 +105,10 @@ ExprPtr Parser::make(Span span, ValueType type, Expr::Node node, std::uint32_t b
     return nullptr;
   }
   if (budget().nodes == 0) {
-    fail(span, fmt::format("more than {} selectors, numbers, operators and calls in all; remove or shorten expressions", ParseBudget::kMaxNodes));
+    fail(span,
+         fmt::format(
+             "more than {} selectors, numbers, operators and calls in all; remove or shorten expressions",
+             ParseBudget::kMaxNodes));
     return nullptr;
   }
   --budget().nodes;

@@ -15,7 +15,8 @@ namespace qw::promql {
 /// error is kept; after it every function gives null and no text is read any more.
 class Parser {
  public:
-  explicit Parser(std::string_view text, ParseBudget* budget = nullptr) : text_(text), lexer_(text), shared_budget_(budget) {}
+  explicit Parser(std::string_view text, ParseBudget* budget = nullptr)
+      : text_(text), lexer_(text), shared_budget_(budget) {}
 
   ExprPtr expression();
   /// `name{...}` or `{...}`; nothing after an error.

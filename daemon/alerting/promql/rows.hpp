@@ -4,8 +4,8 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <vector>
 #include <utility>
+#include <vector>
 
 #include "daemon/alerting/promql/source.hpp"
 #include "daemon/core/base/memory_claim.hpp"
@@ -42,11 +42,13 @@ class LabelNames {
 /// Counts the memory of an evaluation. Once the limit has been exceeded, it stays exceeded.
 class ByteBudget {
  public:
-  explicit ByteBudget(std::size_t bytes, MemoryClaim* shared = nullptr) : left_(bytes), least_left_(bytes), shared_(shared) {}
+  explicit ByteBudget(std::size_t bytes, MemoryClaim* shared = nullptr)
+      : left_(bytes), least_left_(bytes), shared_(shared) {}
   bool take(std::size_t bytes) {
     is_exceeded_ = is_exceeded_ || bytes > left_;
     if (!is_exceeded_) left_ -= bytes;
-    if (shared_ != nullptr && left_ < least_left_ && !shared_->try_add(std::exchange(least_left_, left_) - left_))
+    if (shared_ != nullptr && left_ < least_left_ &&
+        !shared_->try_add(std::exchange(least_left_, left_) - left_))
       is_exceeded_ = true;
     return !is_exceeded_;
   }

@@ -17,7 +17,8 @@ namespace {
 
 class Reader {
  public:
-  Reader(std::string_view text, const std::string& file, promql::ParseBudget& budget) : reading_(text, file), file_(file), budget_(&budget) {}
+  Reader(std::string_view text, const std::string& file, promql::ParseBudget& budget)
+      : reading_(text, file), file_(file), budget_(&budget) {}
 
   RuleFile read() {
     config::Document document;
@@ -172,13 +173,14 @@ class Reader {
   YamlReading reading_;
   std::string file_;
   promql::ParseBudget* budget_;
-  bool is_exhausted_ = false;  // the budget is, which one problem reports
+  bool is_exhausted_ = false;                 // the budget is, which one problem reports
   std::map<std::string, std::size_t> names_;  // of groups, and their lines
 };
 
 }  // namespace
 
-RuleFile read_rule_file_for_prometheus(std::string_view text, const std::string& file, promql::ParseBudget* budget) {
+RuleFile read_rule_file_for_prometheus(std::string_view text, const std::string& file,
+                                       promql::ParseBudget* budget) {
   promql::ParseBudget own;
   return Reader(text, file, budget != nullptr ? *budget : own).read();
 }

@@ -8,9 +8,9 @@
 
 #include "config/document.hpp"
 #include "daemon/alerting/promql/ast.hpp"
+#include "daemon/alerting/promql/parser.hpp"
 #include "daemon/alerting/templates/template.hpp"
 #include "daemon/core/model/problem_code.hpp"
-#include "daemon/alerting/promql/parser.hpp"
 
 namespace qw::rules {
 
@@ -59,7 +59,8 @@ struct RuleFile {
 };
 
 /// Reads and checks one rule file: every problem at once, in order of line.
-RuleFile read_rule_file(std::string_view text, const std::string& file, promql::ParseBudget* budget = nullptr);
+RuleFile read_rule_file(std::string_view text, const std::string& file,
+                        promql::ParseBudget* budget = nullptr);
 
 /// Rules of one file that have the same name and the same labels as another: what `promtool check rules`
 /// warns of. One text for each.

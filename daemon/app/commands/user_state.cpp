@@ -5,12 +5,12 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <chrono>
 #include <cstdlib>
 #include <filesystem>
-#include <system_error>
 #include <future>
+#include <system_error>
 #include <thread>
-#include <chrono>
 
 #include "daemon/app/storage_directory.hpp"
 #include "daemon/core/base/text.hpp"

@@ -237,7 +237,8 @@ Task<Result<void>> detail::run(WorkerPool* pool, std::function<void()> job, JobO
   if (woken) throw_cancelled();
   const auto limit = spoken_duration(seconds(timeout));
   if (awaited.withdraw())
-    co_return fail(ErrorKind::timeout, fmt::format("not started within {}, because earlier work has not ended", limit),
+    co_return fail(ErrorKind::timeout,
+                   fmt::format("not started within {}, because earlier work has not ended", limit),
                    codes::kOwnShortage);
   co_return fail(ErrorKind::timeout, fmt::format("not finished within {}", limit));
 }

@@ -16,7 +16,8 @@ inline constexpr std::string_view kCertificateExpired = "X509_CERT_HAS_EXPIRED";
 inline constexpr std::string_view kServerFull = "SERVER_FULL";
 /// A timeout after the server agreed to TLS. The server runs, so this is no evidence that it is down.
 inline constexpr std::string_view kTlsStalled = "TLS_STALLED";
-/// The request expired while it waited for the daemon's own memory or workers. It shows nothing about the server.
+/// The request expired while it waited for the daemon's own memory or workers. It shows nothing about the
+/// server.
 inline constexpr std::string_view kOwnShortage = "OWN_SHORTAGE";
 /// PostgreSQL's disk_full.
 inline constexpr std::string_view kDiskFull = "53100";

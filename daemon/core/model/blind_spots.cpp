@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <algorithm>
 #include <array>
-#include <utility>
 #include <set>
-#include <fmt/ranges.h>
+#include <utility>
 
 #include "daemon/core/base/name_some.hpp"
 #include "daemon/core/model/facts.hpp"
@@ -93,12 +93,13 @@ std::vector<BlindSpot> blind_spots(const Round& round) {
   if (!round.success) return {};
   using enum BlindSpot::Kind;
   const auto& facts = *round.facts;
-  std::vector<BlindSpot> out{{.kind = unlisted_replicas, .advice = describe_unlisted_replicas(facts)},
-                             {.kind = unlisted_voters, .advice = describe_voters(facts)},
-                             {.kind = silent_hosts, .advice = describe_silent_hosts(facts)},
-                             {.kind = unknown_election_timeout, .advice = describe_election_timeout(round)},
-                             {.kind = BlindSpot::Kind::missing_permission, .advice = describe_missing_permissions(facts)},
-{.kind = unverified_writes, .advice = describe_unverified_writes(facts)}};
+  std::vector<BlindSpot> out{
+      {.kind = unlisted_replicas, .advice = describe_unlisted_replicas(facts)},
+      {.kind = unlisted_voters, .advice = describe_voters(facts)},
+      {.kind = silent_hosts, .advice = describe_silent_hosts(facts)},
+      {.kind = unknown_election_timeout, .advice = describe_election_timeout(round)},
+      {.kind = BlindSpot::Kind::missing_permission, .advice = describe_missing_permissions(facts)},
+      {.kind = unverified_writes, .advice = describe_unverified_writes(facts)}};
   std::erase_if(out, [](const BlindSpot& spot) { return spot.advice.empty(); });
   return out;
 }

@@ -22,12 +22,14 @@ struct Coverage {
   /// The member and the part of each request that the account may not make.
   std::set<std::pair<std::string, std::string>> denied = {};
 
-  // The consumers are sorted hashes of their group and topic.
-  std::vector<std::size_t> unmeasured_consumers = {};  ///< listed without their numbers
-  std::vector<std::size_t> measured_consumers = {};    ///< filled only if the listing is partial
-  bool is_listing_partial = false;                     ///< consumers that are not listed may still exist
+  // The consumers are sorted values of consumer_key().
+  std::vector<std::uint64_t> unmeasured_consumers = {};  ///< listed without their numbers
+  std::vector<std::uint64_t> measured_consumers = {};    ///< filled only if the listing is partial
+  bool is_listing_partial = false;                       ///< consumers that are not listed may still exist
 
-  static Coverage of(const Round& round);
+  /// Rules read only the exported series, but the verdict reads Round::unexported too.
+  enum class Reader : std::uint8_t { rules, verdict };
+  static Coverage of(const Round& round, Reader reader = Reader::rules);
 
   /// Whether the round says nothing about the subject with these labels: a consumer, a member, or else the
   /// whole cluster. `is_measured` says whether the round has the caller's series for it. A subject that is

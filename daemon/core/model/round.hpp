@@ -9,8 +9,9 @@
 #include "daemon/core/model/consumer_activity.hpp"
 #include "daemon/core/model/consumer_partitions.hpp"
 #include "daemon/core/model/page_layout.hpp"
-#include "daemon/core/model/round_facts.hpp"
 #include "daemon/core/model/request_evidence.hpp"
+#include "daemon/core/model/round_facts.hpp"
+#include "daemon/core/model/unexported_consumers.hpp"
 
 namespace qw {
 
@@ -58,6 +59,7 @@ struct Round {
   std::vector<ConsumerActivity> consumers = {};     ///< by key; empty if the round defers the listing
   std::vector<ConsumerPartitions> partitions = {};  ///< by key; only of consumers that lag or are unhealthy
   std::vector<RequestEvidence> requests = {};
+  std::shared_ptr<const UnexportedConsumers> unexported = nullptr;  ///< null if there is none
 };
 using RoundPtr = std::shared_ptr<const Round>;
 

@@ -2,8 +2,8 @@
 
 #include <set>
 
-#include "daemon/core/model/facts.hpp"
 #include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/model/facts.hpp"
 
 namespace qw {
 

@@ -1,7 +1,7 @@
 #include "daemon/core/model/warnings.hpp"
 
-#include <utility>
 #include <fmt/format.h>
+#include <utility>
 
 #include "daemon/core/base/error_codes.hpp"
 
@@ -57,7 +57,8 @@ Warning hint(std::string text, std::string member) {
 }
 
 Warning missing_permission(std::string_view what, std::string_view permission, std::string member) {
-  auto out = hint(fmt::format("the request for {} is denied, and needs {}", what, permission), std::move(member));
+  auto out =
+      hint(fmt::format("the request for {} is denied, and needs {}", what, permission), std::move(member));
   out.part = kMissingPermission;
   return out;
 }

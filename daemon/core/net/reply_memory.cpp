@@ -41,7 +41,8 @@ Task<Result<void>> ReplyMemory::grow_to(std::size_t bytes, SteadyTime deadline) 
           ErrorKind::internal,
           fmt::format("the reply could not be read in time, because other large replies occupy the "
                       "daemon's limit of {} MiB",
-                      kSharedBytes >> 20U), codes::kOwnShortage);
+                      kSharedBytes >> 20U),
+          codes::kOwnShortage);
     const bool awake = co_await async::sleep_until(next);
     if (!awake) co_return fail(ErrorKind::canceled, "canceled");
   }

@@ -69,11 +69,13 @@ struct Evaluation {
   void run(Outcome& into) const {
     constexpr std::size_t kBytesOfPoint = 16, kBytesOfSeries = 64;
     into.memory = std::make_shared<MemoryClaim>();
-    if (into.memory->try_add((source->points() * kBytesOfPoint) + (source->series() * kBytesOfSeries))) answer(into);
+    if (into.memory->try_add((source->points() * kBytesOfPoint) + (source->series() * kBytesOfSeries)))
+      answer(into);
     if (into.memory->is_refused())
-      into.fail(ApiError(503, "unavailable",
-                         "not enough memory for this query beside the probes and the other queries; try again, or "
-                         "select fewer series"));
+      into.fail(
+          ApiError(503, "unavailable",
+                   "not enough memory for this query beside the probes and the other queries; try again, or "
+                   "select fewer series"));
     into.memory->resize(into.body.size());
   }
 

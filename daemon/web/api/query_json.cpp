@@ -92,7 +92,8 @@ std::size_t estimate_bytes(const Value& value) {
   if constexpr (std::is_same_v<Value, promql::Vector>) {
     for (const auto& sample : value) bytes += estimate_bytes(sample.labels) + kOfPoint;
   } else if constexpr (std::is_same_v<Value, promql::Matrix>) {
-    for (const auto& series : value) bytes += estimate_bytes(series.labels) + (series.points.size() * kOfPoint);
+    for (const auto& series : value)
+      bytes += estimate_bytes(series.labels) + (series.points.size() * kOfPoint);
   }
   return bytes;
 }
@@ -219,10 +220,12 @@ std::string error_json(std::string_view type, std::string_view message) {
   });
 }
 
-Result<std::string> answer_json(promql::Answer& answer, std::string_view query, std::size_t limit, MemoryClaim* memory) {
+Result<std::string> answer_json(promql::Answer& answer, std::string_view query, std::size_t limit,
+                                MemoryClaim* memory) {
   auto warnings = annotations(answer, query, promql::Annotation::Kind::warning);
   if (cut(answer.value, limit)) warnings.emplace_back(kTruncated);
-  const auto expected = std::min(std::visit([](const auto& value) { return estimate_bytes(value); }, answer.value), kMostReserved);
+  const auto expected = std::min(
+      std::visit([](const auto& value) { return estimate_bytes(value); }, answer.value), kMostReserved);
   if (memory != nullptr && !memory->try_add(expected)) return too_long();
   std::string out =
       fmt::format(R"({{"status":"success","data":{{"resultType":"{}","result":)", type_name(answer.value));

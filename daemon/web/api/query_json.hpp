@@ -26,7 +26,8 @@ std::string error_json(std::string_view type, std::string_view message);
 /// A whole answer to a query; more than `limit` series (0: any number) are cut off with a warning. `query` is
 /// the text, for the places of warnings. The points are gone after that. Errors, as of the next two:
 /// too_large.
-Result<std::string> answer_json(promql::Answer& answer, std::string_view query, std::size_t limit, MemoryClaim* memory = nullptr);
+Result<std::string> answer_json(promql::Answer& answer, std::string_view query, std::size_t limit,
+                                MemoryClaim* memory = nullptr);
 
 /// Names and values of labels: a list in order, cut off at `limit`.
 Result<std::string> names_json(const std::set<std::string, std::less<>>& names, std::size_t limit);

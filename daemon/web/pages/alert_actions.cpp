@@ -2,9 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <fmt/ranges.h>
 #include <algorithm>
 #include <array>
-#include <fmt/ranges.h>
 #include <vector>
 
 #include "daemon/core/base/percent.hpp"
@@ -29,7 +29,8 @@ std::string equality_matcher(std::string_view name, std::string_view value) {
 std::string silence_url(std::string_view alertmanager, const AlertView& alert) {
   constexpr std::array<std::string_view, 6> kOmitted{"daemon",     "node",   "pod",
                                                      "prometheus", "sender", "worsened"};
-  std::vector matchers{equality_matcher("alertname", alert.name), equality_matcher("severity", journal::name(alert.severity)),
+  std::vector matchers{equality_matcher("alertname", alert.name),
+                       equality_matcher("severity", journal::name(alert.severity)),
                        equality_matcher("worsened", alert.worsened)};
   if (!alert.target.name.empty()) {
     matchers.push_back(equality_matcher("system", alert.target.system));

@@ -19,8 +19,8 @@
 #include "daemon/core/async/delay_meter.hpp"
 #include "daemon/core/async/loose_threads.hpp"
 #include "daemon/core/async/slots.hpp"
-#include "daemon/core/base/log.hpp"
 #include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/base/log.hpp"
 
 namespace qw::probes {
 namespace {

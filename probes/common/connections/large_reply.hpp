@@ -15,7 +15,8 @@ Task<Result<T>> read_reply(async::WorkerPool* pool, std::string body,
   if (pool == nullptr || body.size() < kLargeReplyBytes) co_return parse(body);
   // A parsed reply can take 25 times its size, so the largest are parsed one at a time.
   async::JobOptions options{.lane = body.size() > (1U << 20U) ? "large replies" : ""};
-  auto parsing = async::run(pool, [text = std::move(body), parse] { return parse(text); }, std::move(options));
+  auto parsing =
+      async::run(pool, [text = std::move(body), parse] { return parse(text); }, std::move(options));
   co_return co_await std::move(parsing);
 }
 

@@ -4,8 +4,8 @@
 
 #include <utility>
 
-#include "daemon/core/base/log.hpp"
 #include "daemon/core/base/error_codes.hpp"
+#include "daemon/core/base/log.hpp"
 
 namespace qw::probes {
 namespace {
@@ -84,10 +84,11 @@ Result<void> TlsPreference::with_tls_failure(const Outcome& plain_text) const {
 }
 
 Error stalled_handshake(bool is_optional) {
-  return Error(ErrorKind::timeout,
-               fmt::format("the server accepted TLS, but the handshake timed out: check the MTU of the path{}",
-                           is_optional ? ", or set 'tls: false' to connect without encryption" : ""),
-               codes::kTlsStalled)
+  return Error(
+             ErrorKind::timeout,
+             fmt::format("the server accepted TLS, but the handshake timed out: check the MTU of the path{}",
+                         is_optional ? ", or set 'tls: false' to connect without encryption" : ""),
+             codes::kTlsStalled)
       .at(ErrorStep::tls);
 }
 

@@ -4,9 +4,9 @@
 
 #include <utility>
 
+#include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/model/warnings.hpp"
 #include "probes/common/service/disk_errors.hpp"
-#include "daemon/core/base/error_codes.hpp"
 
 namespace qw::probes {
 

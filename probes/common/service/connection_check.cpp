@@ -26,8 +26,8 @@ constexpr unsigned kFailuresToConfirm = 2;
 
 bool affects_other_clients(const Error& error) {
   if (codes::is_server_full(error)) return true;
-  const bool is_local =
-      error.step() == ErrorStep::resolve || error.code() == codes::kOwnShortage || error.code() == "EPERM" || error.code() == "EACCES";
+  const bool is_local = error.step() == ErrorStep::resolve || error.code() == codes::kOwnShortage ||
+                        error.code() == "EPERM" || error.code() == "EACCES";
   return !is_local && (error.kind() == ErrorKind::refused || is_lost(error));
 }
 

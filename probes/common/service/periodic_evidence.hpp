@@ -1,7 +1,7 @@
 #pragma once
+#include <set>
 #include <string>
 #include <vector>
-#include <set>
 
 #include "probes/common/service/read_check.hpp"
 

@@ -31,6 +31,14 @@ class QueueWriter {
 
   std::size_t written() const { return written_; }
 
+  /// `is_listed` is false for a queue that only keeps its last status.
+  void write(bool is_listed, bool with_zeros) {
+    write_status(with_zeros);
+    const bool measured = is_listed && queue_.last().state == QueueState::up;
+    write_purpose(measured);
+    if (measured) write_numbers();
+  }
+
   void write_status(bool with_zeros) {
     for (const auto status : kQueueStatuses) {
       const bool holds = status == queue_.status();
@@ -165,7 +173,7 @@ void Backlogs::observe(const Facts& facts) {
   }
 }
 
-void Backlogs::report(SteadyTime now, Samples& out) {
+void Backlogs::report(SteadyTime now, Samples& out, ConsumerOverflow* overflow) {
   if (std::exchange(beginning_, false)) start_listing();
   const auto unseen = [now](const Queue& queue) { return now - queue.progress.last().asked.received; };
   const auto is_unhealthy = [](const Queue& queue) {
@@ -190,18 +198,32 @@ void Backlogs::report(SteadyTime now, Samples& out) {
   if (shown.empty()) return;
 
   const bool few = shown.size() * (kMaxOfQueue + std::size(kQueueStatuses)) <= detail_.series_limit;
-  if (!few) std::ranges::stable_sort(shown, {}, [](const Queue* queue) { return queue->progress.status(); });
+  // Declared queues come first, and then the least healthy.
+  auto undeclared = std::ranges::subrange(shown);
+  if (!few) {
+    undeclared = std::ranges::stable_partition(shown, [this](const Queue* queue) {
+      return is_configured(detail_, queue->key().second, queue->key().first);
+    });
+    std::ranges::stable_sort(undeclared, {}, [](const Queue* queue) { return queue->progress.status(); });
+  }
   std::size_t written = 0;
-  unexported_ = shown.size();
-  for (const auto* queue : shown) {
-    if (written + kMaxOfQueue >= detail_.series_limit) break;
-    QueueWriter writer(queue->key(), queue->progress, out);
-    writer.write_status(few);
-    const bool measured = queue->listed && queue->progress.last().state == QueueState::up;
-    writer.write_purpose(measured);
-    if (measured) writer.write_numbers();
+  auto next = shown.begin();
+  for (; next != shown.end() && written + kMaxOfQueue < detail_.series_limit; ++next) {
+    QueueWriter writer((*next)->key(), (*next)->progress, out);
+    writer.write((*next)->listed, few);
     written += writer.written();
-    --unexported_;
+  }
+  unexported_ = static_cast<std::size_t>(shown.end() - next);
+
+  const double least_lag = least_judged_lag(detail_);
+  for (; next != shown.end() && overflow != nullptr; ++next) {
+    const auto& progress = (*next)->progress;
+    const bool keeps_up =
+        progress.status() == ConsumerStatus::ok && seconds(progress.age().value) < least_lag;
+    if (progress.status() == ConsumerStatus::parked || (keeps_up && next >= undeclared.begin())) continue;
+    const auto [topic, group] = (*next)->key();
+    if (auto* const samples = overflow->admit(group, topic))
+      QueueWriter((*next)->key(), progress, *samples).write((*next)->listed, /*with_zeros=*/false);
   }
   out.add(consumer_metrics::kLeftOut, static_cast<double>(unevaluated_ + unexported_), {{"what", "topic"}});
 }

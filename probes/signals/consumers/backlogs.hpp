@@ -6,6 +6,7 @@
 #include <utility>
 #include "daemon/core/model/consumer_gaps.hpp"
 #include "daemon/core/model/facts.hpp"
+#include "probes/signals/consumers/consumer_overflow.hpp"
 #include "probes/signals/consumers/queue_progress.hpp"
 
 namespace qw::signals {
@@ -15,7 +16,7 @@ class Backlogs {
  public:
   void begin();
   void observe(const Facts& facts);
-  void report(SteadyTime now, Samples& out);
+  void report(SteadyTime now, Samples& out, ConsumerOverflow* overflow = nullptr);
   /// As Judgement::add_gaps().
   void add_gaps(std::vector<Warning>& into) const;
   /// As Judgement::consumers(), in any order.

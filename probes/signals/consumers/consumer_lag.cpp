@@ -358,7 +358,7 @@ ConsumerReport ConsumerLag::State::report_on(const Group& group, Consumer& consu
   return report;
 }
 
-void ConsumerLag::report(SteadyTime now, Samples& out) {
+void ConsumerLag::report(SteadyTime now, Samples& out, ConsumerOverflow* overflow) {
   auto& state = *state_;
   if (std::exchange(state.beginning, false)) state.start_listing();
   state.now = std::max(state.now, now);
@@ -371,7 +371,7 @@ void ConsumerLag::report(SteadyTime now, Samples& out) {
   state.partitions.clear();
   if (!state.told || state.groups.empty()) {
     std::vector<ConsumerReport> none;
-    if (!state.topics.empty()) write_consumers(none, state.topics, state.detail, state.round, out);
+    if (!state.topics.empty()) write_consumers(none, state.topics, state.detail, state.round, out, overflow);
     return;
   }
   if (!state.deferred) state.judge_all();
@@ -382,7 +382,7 @@ void ConsumerLag::report(SteadyTime now, Samples& out) {
       reports.push_back(state.report_on(*group, consumer));
     }
   }
-  state.unexported = write_consumers(reports, state.topics, state.detail, state.round, out);
+  state.unexported = write_consumers(reports, state.topics, state.detail, state.round, out, overflow);
   if (state.detail.kafka_lag_exporter_names) {
     write_kafka_lag_exporter(reports, state.logs, state.detail, state.round, out);
   }

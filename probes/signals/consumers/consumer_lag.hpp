@@ -6,6 +6,7 @@
 #include "daemon/core/model/consumer_activity.hpp"
 #include "daemon/core/model/consumer_partitions.hpp"
 #include "daemon/core/model/facts.hpp"
+#include "probes/signals/consumers/consumer_overflow.hpp"
 
 namespace qw::signals {
 
@@ -28,7 +29,7 @@ class ConsumerLag {
   /// can be asked at the same time, and each answer brings the next ones nearer. Empty: nothing more is to be
   /// learnt in this round.
   std::vector<OffsetQuestion> ask_offsets();
-  void report(SteadyTime now, Samples& out);
+  void report(SteadyTime now, Samples& out, ConsumerOverflow* overflow = nullptr);
   /// As Judgement::add_gaps().
   void add_gaps(std::vector<Warning>& into) const;
   /// As Judgement::consumers(), in any order.

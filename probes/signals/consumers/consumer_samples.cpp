@@ -176,14 +176,43 @@ class Writer {
   std::string_view group_, topic_;
 };
 
-// Of two that cannot both have series: the one in trouble, then the one that had them, then the later one.
+double lag_of(const ConsumerReport& report) {
+  return report.sum.seconds ? report.sum.seconds->value : 0.0;
+}
+
+/// Unhealthy consumers come first, and among them those that are in use. The others keep their series.
 bool goes_before(const ConsumerReport& a, const ConsumerReport& b) {
   const auto rank = [](const ConsumerReport& report) {
     const bool fine = report.consumer->status == ConsumerStatus::ok;
-    return std::tuple(fine, !report.consumer->exported,
-                      report.sum.seconds ? -report.sum.seconds->value : 0.0);
+    return std::tuple(fine && !report.is_configured, !report.is_configured, !fine && !report.group->commits,
+                      !report.consumer->exported, -lag_of(report));
   };
   return rank(a) < rank(b);
+}
+
+void write_overflow(const std::vector<ConsumerReport>& reports, const ConsumerDetail& detail,
+                    std::uint32_t round, ConsumerOverflow& overflow) {
+  const double least_lag = least_judged_lag(detail);
+  std::vector<const ConsumerReport*> late;
+  for (const auto& report : reports) {
+    const auto status = report.consumer->status;
+    if (!report.consumer->exported && status != ConsumerStatus::parked &&
+        (status != ConsumerStatus::ok || report.is_configured || lag_of(report) >= least_lag))
+      late.push_back(&report);
+  }
+  // A new probe has seen no commit yet, but a leftover has stood still for longer than a consumer in use.
+  std::ranges::stable_sort(late, {}, [](const ConsumerReport* report) {
+    return std::tuple(!report->is_configured, !report->group->commits, lag_of(*report));
+  });
+
+  std::unordered_set<const Group*> written;
+  for (const auto* report : late) {
+    auto* const samples = overflow.admit(report->group->name, report->consumer->topic);
+    if (samples == nullptr) continue;
+    Writer writer(detail, detail.series_limit + 1, round, *samples);
+    writer.write_topic(*report);
+    if (written.insert(report->group).second) writer.write_group(*report->group, report->told);
+  }
 }
 
 using ShownPartitions = std::vector<std::pair<const ConsumerReport*, Place*>>;
@@ -219,11 +248,16 @@ std::size_t write_partitions(const ShownPartitions& shown, Writer& writer) {
 }  // namespace
 
 std::size_t write_consumers(std::vector<ConsumerReport>& reports, TopicCounts& topics,
-                            const ConsumerDetail& detail, std::uint32_t round, Samples& out) {
+                            const ConsumerDetail& detail, std::uint32_t round, Samples& out,
+                            ConsumerOverflow* overflow) {
   Writer writer(detail, reports.size(), round, out);
   writer.write_dead_letter_topics(topics);
   const auto most_of_topic = kMostOfTopic + kLogStatuses;
-  if (reports.size() * most_of_topic > detail.series_limit) std::ranges::sort(reports, goes_before);
+  if (reports.size() * most_of_topic > detail.series_limit) {
+    for (auto& report : reports)
+      report.is_configured = is_configured(detail, report.group->name, report.consumer->topic);
+    std::ranges::sort(reports, goes_before);
+  }
   std::size_t topics_left_out = 0;
   std::unordered_set<const Group*> written;
   for (auto& report : reports) {
@@ -235,6 +269,7 @@ std::size_t write_consumers(std::vector<ConsumerReport>& reports, TopicCounts& t
     writer.write_topic(report);
     if (written.insert(report.group).second) writer.write_group(*report.group, report.told);
   }
+  if (topics_left_out > 0 && overflow != nullptr) write_overflow(reports, detail, round, *overflow);
   const auto partitions = order_partitions(reports);
   writer.write_counters(topics, partitions.size());
   if (!reports.empty()) writer.write_left_out(topics_left_out, write_partitions(partitions, writer));

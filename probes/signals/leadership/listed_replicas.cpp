@@ -4,7 +4,8 @@
 
 namespace qw::signals {
 
-std::optional<unsigned> ListedReplicas::count(const std::map<std::string, std::uint64_t>& positions, std::uint64_t end) {
+std::optional<unsigned> ListedReplicas::count(const std::map<std::string, std::uint64_t>& positions,
+                                              std::uint64_t end) {
   // By default, a PostgreSQL standby reports its position at least every 10 s.
   constexpr unsigned kRoundsOfStaleEntry = 3;
   const auto before = std::exchange(replicas_, {});

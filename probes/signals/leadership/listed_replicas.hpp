@@ -11,8 +11,8 @@ namespace qw::signals {
 /// timeout, so a replica counts only if it has been seen to advance.
 class ListedReplicas {
  public:
-  /// One probe round, with the position of each replica and the end of the leader's log. Returns nothing if no
-  /// replica is known to follow, but one may.
+  /// One probe round, with the position of each replica and the end of the leader's log. Returns nothing if
+  /// no replica is known to follow, but one may.
   std::optional<unsigned> count(const std::map<std::string, std::uint64_t>& positions, std::uint64_t end);
 
  private:

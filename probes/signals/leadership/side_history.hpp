@@ -5,10 +5,10 @@
 #include <optional>
 #include <string>
 
+#include "probes/signals/leadership/listed_replicas.hpp"
 #include "probes/signals/leadership/roster.hpp"
 #include "probes/signals/leadership/side_choice.hpp"
 #include "probes/signals/replication/replication.hpp"
-#include "probes/signals/leadership/listed_replicas.hpp"
 
 namespace qw::signals {
 

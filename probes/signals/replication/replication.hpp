@@ -1,11 +1,11 @@
 #pragma once
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <span>
 #include <string_view>
 #include <vector>
-#include <map>
 
 #include "daemon/core/model/fact_members.hpp"
 #include "daemon/core/model/facts.hpp"

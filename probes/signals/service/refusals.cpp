@@ -60,7 +60,7 @@ std::vector<ServiceResult> Refusals::observe(const Facts& facts) {
                        .essential = counts.essential,
                        .reason = is_total ? counts.what + ", and none completes" : counts.what,
                        .limited = !is_total,
-.ended_by = counts.completed ? counts.what : ""});
+                       .ended_by = counts.completed ? counts.what : ""});
   }
   std::erase_if(counters_,
                 [now](const auto& entry) { return now - entry.second.last.asked.received > kCounterKept; });

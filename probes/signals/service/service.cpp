@@ -11,8 +11,8 @@
 #include "daemon/core/base/error_codes.hpp"
 #include "daemon/core/base/text.hpp"
 #include "daemon/core/model/fact_members.hpp"
-#include "probes/signals/service/service_metrics.hpp"
 #include "daemon/core/model/visibility.hpp"
+#include "probes/signals/service/service_metrics.hpp"
 
 namespace qw::signals {
 namespace {

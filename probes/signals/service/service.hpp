@@ -7,8 +7,8 @@
 
 #include "daemon/core/model/facts.hpp"
 #include "probes/signals/service/refusals.hpp"
-#include "probes/signals/service/stalls.hpp"
 #include "probes/signals/service/request_progress.hpp"
+#include "probes/signals/service/stalls.hpp"
 
 namespace qw::signals {
 

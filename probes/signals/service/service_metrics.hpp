@@ -98,7 +98,8 @@ inline constexpr MetricFamily kHeadroomRatio{
     "quorumwatch_headroom_ratio", MetricType::gauge,
     "Unused share of a resource with a hard limit, from 0 to 1. resource is connections, disk, memory, "
     "multixact_ids, quota or transaction_ids. name is the mount point or directory of a disk, or the "
-    "database or virtual host that is closest to its own connection limit, or a role or user that has reached its own.",
+    "database or virtual host that is closest to its own connection limit, or a role or user that has "
+    "reached its own.",
     "member name resource"};
 
 inline constexpr const MetricFamily* kServiceFamilies[] = {

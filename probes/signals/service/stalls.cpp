@@ -44,7 +44,7 @@ std::vector<ServiceResult> Stalls::observe(const Facts& facts) {
                        .disk = work.on_disk ? DiskFault::stalled : DiskFault::none,
                        .limited = work.limited,
                        .may_be_routine = work.may_be_routine,
-.ended_by = work.needs_progress ? work.what : ""});
+                       .ended_by = work.needs_progress ? work.what : ""});
   }
   return stalled;
 }

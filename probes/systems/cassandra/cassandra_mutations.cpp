@@ -53,7 +53,8 @@ void CassandraMutations::add_facts(Facts& into) {
       nodes_, [](const auto& entry) { return entry.second.work && entry.second.is_stuck; });
   for (auto& [member, node] : nodes_) {
     if (node.is_denied)
-      into.warnings.push_back(missing_permission("its waiting writes", "SELECT on system_views.thread_pools", member));
+      into.warnings.push_back(
+          missing_permission("its waiting writes", "SELECT on system_views.thread_pools", member));
     auto work = std::exchange(node.work, std::nullopt);
     if (!work) continue;
     // As with nodes that are down, the others then lack a quorum.

@@ -89,7 +89,8 @@ void add_node_evidence(std::span<const Answer<Status>* const> answers,
                                    .limited = limited || !sees_all_writes});
     };
     const auto& node = answer->state.node;
-    if (node.pressure_rejections) add("indexing pressure rejects writes", *node.pressure_rejections, writes, false);
+    if (node.pressure_rejections)
+      add("indexing pressure rejects writes", *node.pressure_rejections, writes, false);
     if (!node.pressure_rejections) into.traits.observes_writes = false;
     // A full queue that does not move is already reported as waiting work.
     add("the write thread pool rejects writes", node.writes.rejected, writes, true);

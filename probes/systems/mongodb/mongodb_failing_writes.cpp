@@ -44,12 +44,14 @@ void MongoFailingWrites::observe(const MongoReport& report, Facts& into) {
 
 /// If the default is w: 1, hanging commits harm only the clients that request a majority. At other times, a
 /// timeout is the application's own.
-void MongoFailingWrites::add_majority_writers(const MongoReport& report, const wire::mongodb::WriteActivity& now,
-                                              bool awaits_majority, Facts& into) {
+void MongoFailingWrites::add_majority_writers(const MongoReport& report,
+                                              const wire::mongodb::WriteActivity& now, bool awaits_majority,
+                                              Facts& into) {
   if (!report.hello.committed) return;
   const auto committed = report.hello.committed->timestamp;
   if (awaits_majority && last_)
-    majority_timeouts_ += now.replication_timeouts - std::min(now.replication_timeouts, last_->replication_timeouts);
+    majority_timeouts_ +=
+        now.replication_timeouts - std::min(now.replication_timeouts, last_->replication_timeouts);
   into.write_counts.push_back({.member = report.member,
                                .asked = report.activity_times,
                                .essential = true,
@@ -80,8 +82,8 @@ void MongoFailingWrites::add_queue(const MongoReport& report, const wire::mongod
                                .what = "writes wait for a lock, such as that of fsyncLock",
                                .waiting = clients,
                                .progress = std::to_string(progress),
-.may_be_routine = true,
-.needs_progress = true});
+                               .may_be_routine = true,
+                               .needs_progress = true});
 }
 
 /// A migration tool blocks its destination for hours, and bypasses the block itself. So the block counts only
@@ -100,7 +102,8 @@ void MongoFailingWrites::add_block(const MongoReport& report, const wire::mongod
                                .needs_progress = true,
                                .is_unblocked = !now.is_blocked || is_bypassed});
   if (!last_refusal_ || at - *last_refusal_ > kBlockedRetryPause) return;
-  into.service.push_back(reported_refusal(report.member, report.activity_times, Operation::write, true, what));
+  into.service.push_back(
+      reported_refusal(report.member, report.activity_times, Operation::write, true, what));
   into.service.back().may_be_routine = true;
   into.service.back().ended_by = what;
 }

@@ -18,7 +18,8 @@ class MongoFailingWrites {
 
  private:
   void add_queue(const MongoReport& report, const wire::mongodb::WriteActivity& now, Facts& into);
-  void add_majority_writers(const MongoReport& report, const wire::mongodb::WriteActivity& now, bool awaits_majority, Facts& into);
+  void add_majority_writers(const MongoReport& report, const wire::mongodb::WriteActivity& now,
+                            bool awaits_majority, Facts& into);
   void add_block(const MongoReport& report, const wire::mongodb::WriteActivity& now, Facts& into);
 
   bool is_suspected_ = false;

@@ -24,6 +24,7 @@
 #include "probes/signals/writers/writer_metrics.hpp"
 #include "probes/systems/mysql/galera_options.hpp"
 #include "probes/systems/mysql/mysql_connection.hpp"
+#include "probes/systems/mysql/mysql_errors.hpp"
 #include "probes/systems/mysql/mysql_groups.hpp"
 #include "probes/systems/mysql/mysql_members.hpp"
 #include "probes/systems/mysql/mysql_replication.hpp"
@@ -31,7 +32,6 @@
 #include "probes/systems/mysql/mysql_service.hpp"
 #include "probes/systems/mysql/mysql_write_check.hpp"
 #include "probes/wire/foreign_time.hpp"
-#include "probes/systems/mysql/mysql_errors.hpp"
 
 namespace qw::probes {
 namespace {
@@ -193,8 +193,7 @@ class MysqlPoll {
   bool report_refusal(GapPart part, std::string_view what) {
     if (last_.rows || std::exchange(is_refusal_handled_, true)) return false;
     const auto& error = last_.rows.error();
-    if (is_mysql_denial(error) || refused_with(kMysqlNotSupported) ||
-        refused_with(kGaleraNotReady))
+    if (is_mysql_denial(error) || refused_with(kMysqlNotSupported) || refused_with(kGaleraNotReady))
       return false;
     auto warning = failed_request(part, what, error, answer_.member);
     if (std::ranges::count(kMysqlUnknownNames, error.code()) > 0) warning.reason = GapReason::unreadable;
@@ -305,7 +304,7 @@ class Mysql final : public MemberProbe<MysqlConnection, MysqlState> {
         same_(options.member_names(), options.access.found),
         replication_(options.member_names(), options.never_primary, context.memory),
         service_(options.member_names(), options.never_primary, options.read_check, context.memory),
-        
+
         write_check_(context, options.write_check),
         connection_check_(
             context, ConnectionCheck::pace(options.access.tls.enabled),
@@ -539,7 +538,10 @@ const ProbeKind kMysql{
         "SHOW GLOBAL VARIABLES and STATUS (no privilege), SHOW REPLICA STATUS (REPLICATION CLIENT, or "
         "REPLICA MONITOR in MariaDB), SHOW BINARY LOG STATUS if MySQL replicates by file and position "
         "(REPLICATION CLIENT) and, with Group Replication, "
-        "performance_schema.replication_group_members (SELECT). While no row changes on the primary, it counts the writers that wait for a lock in performance_schema.metadata_locks (SELECT on three columns) or, in MariaDB, in the process list (PROCESS, optional). The write check uses a second connection, "
+        "performance_schema.replication_group_members (SELECT). While no row changes on the primary, it "
+        "counts the writers that wait for a lock in performance_schema.metadata_locks (SELECT on three "
+        "columns) or, in MariaDB, in the process list (PROCESS, optional). The write check uses a second "
+        "connection, "
         "and needs INSERT and DELETE on its table.",
     .metrics = kMysqlFamilies,
     .read = read_mysql,

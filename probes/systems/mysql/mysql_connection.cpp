@@ -447,7 +447,8 @@ Task<Result<void>> MysqlConnection::open_at(std::string address, std::string sta
 Task<TlsPreference::Outcome> MysqlConnection::log_in(bool with_tls, std::string address,
                                                      std::string statement, SteadyTime deadline) {
   const bool has_stalled = with_tls && limit_->is_hanging(kMysqlTlsRequest);
-  const auto admitted = co_await limit_->admit(address, has_stalled ? std::string(kMysqlTlsRequest) : statement, deadline);
+  const auto admitted =
+      co_await limit_->admit(address, has_stalled ? std::string(kMysqlTlsRequest) : statement, deadline);
   if (!admitted) co_return TlsPreference::Outcome{admitted};
   auto handle = std::make_shared<Handle>();
   auto& h = *handle;
@@ -495,10 +496,11 @@ Task<Result<void>> MysqlConnection::finish_login(std::shared_ptr<Handle> handle,
     done = co_await turns_->run(turn, *lane_, deadline - ((deadline - clock_.steady()) / 4));
     if (h.connected == nullptr && h.stalled >= 0) {
       const int socket = std::exchange(h.stalled, -1);
-      co_return std::unexpected(
-          h.stalled_in_tls
-              ? login_timed_out(socket, std::string(kMysqlTlsRequest), stalled_handshake(tls_preference_ != nullptr))
-              : login_timed_out(socket, std::move(statement), {ErrorKind::timeout, "timed out while connecting"}));
+      co_return std::unexpected(h.stalled_in_tls
+                                    ? login_timed_out(socket, std::string(kMysqlTlsRequest),
+                                                      stalled_handshake(tls_preference_ != nullptr))
+                                    : login_timed_out(socket, std::move(statement),
+                                                      {ErrorKind::timeout, "timed out while connecting"}));
     }
   } else {
     h.begin_login(to_.port);

@@ -19,7 +19,8 @@ constexpr std::uint64_t kFewestRunningThreads = 3;
 /// The query holds a lock itself, so `listed` is 0 only if the locks are not instrumented.
 constexpr std::string_view kMysqlLockWaits =
     "SELECT COUNT(*) AS listed,"
-    " SUM(OBJECT_TYPE IN ('GLOBAL','COMMIT') AND LOCK_TYPE = 'INTENTION_EXCLUSIVE' AND LOCK_STATUS = 'PENDING')"
+    " SUM(OBJECT_TYPE IN ('GLOBAL','COMMIT') AND LOCK_TYPE = 'INTENTION_EXCLUSIVE' AND LOCK_STATUS = "
+    "'PENDING')"
     " AS waiting, SUM(OBJECT_TYPE IN ('GLOBAL','COMMIT') AND LOCK_TYPE <> 'INTENTION_EXCLUSIVE') AS blocking"
     " FROM performance_schema.metadata_locks";
 /// Without the privilege PROCESS, the list omits the sessions of other users, but INNODB_CMP is denied.
@@ -32,11 +33,11 @@ constexpr std::string_view kMariadbLockWaits =
 std::string count_changes(const MysqlState& state) {
   const auto& values = state.values;
   const bool mariadb = state.is_mariadb();
-  return sanitize(fmt::format(
-      "{} {} {} {} {} {}", values[mariadb ? "handler_write" : "innodb_rows_inserted"],
-      values[mariadb ? "handler_update" : "innodb_rows_updated"],
-      values[mariadb ? "handler_delete" : "innodb_rows_deleted"], values["key_write_requests"],
-      values["binlog_cache_use"], values["binlog_stmt_cache_use"]));
+  return sanitize(fmt::format("{} {} {} {} {} {}", values[mariadb ? "handler_write" : "innodb_rows_inserted"],
+                              values[mariadb ? "handler_update" : "innodb_rows_updated"],
+                              values[mariadb ? "handler_delete" : "innodb_rows_deleted"],
+                              values["key_write_requests"], values["binlog_cache_use"],
+                              values["binlog_stmt_cache_use"]));
 }
 
 }  // namespace
@@ -54,8 +55,10 @@ Task<void> MysqlLockWaits::add_facts(const MysqlAnswer& primary, MysqlConnection
                    .needs_progress = true};
   const bool stands_still = std::exchange(changes_, work.progress) == work.progress;
   has_waited_ = has_waited_ && stands_still;
-  const bool is_suspected = obstacle_.empty() && stands_still && (has_waited_ || *running >= kFewestRunningThreads);
-  if (is_suspected || primary.times.received >= next_check_) co_await count(primary, connection, work, into, deadline);
+  const bool is_suspected =
+      obstacle_.empty() && stands_still && (has_waited_ || *running >= kFewestRunningThreads);
+  if (is_suspected || primary.times.received >= next_check_)
+    co_await count(primary, connection, work, into, deadline);
   into.pending_work.push_back(std::move(work));
 }
 

@@ -13,9 +13,10 @@ namespace qw::probes {
 /// It reads the states of sessions and locks, and never a statement.
 class MysqlLockWaits {
  public:
-  /// Call it with each response of a primary. It sends a query only if writers may be waiting, and now and then
-  /// to check the privilege.
-  Task<void> add_facts(const MysqlAnswer& primary, MysqlConnection& connection, Facts& into, SteadyTime deadline);
+  /// Call it with each response of a primary. It sends a query only if writers may be waiting, and now and
+  /// then to check the privilege.
+  Task<void> add_facts(const MysqlAnswer& primary, MysqlConnection& connection, Facts& into,
+                       SteadyTime deadline);
 
   /// Why the waits cannot be read, as of the last query. Empty if they can.
   std::string_view obstacle() const { return obstacle_; }

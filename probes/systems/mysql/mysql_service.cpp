@@ -67,7 +67,9 @@ void add_flow_control(std::span<const MysqlAnswer> answers, Facts& into) {
   };
 
   const MysqlAnswer* busiest = nullptr;
-  const auto queue_of = [](const MysqlAnswer& node) { return parse_uint64(node.state.values["wsrep_local_send_queue"]); };
+  const auto queue_of = [](const MysqlAnswer& node) {
+    return parse_uint64(node.state.values["wsrep_local_send_queue"]);
+  };
   for (const auto& answer : answers) {
     if (answer.state.values["wsrep_flow_control_active"].empty()) continue;
     if (busiest == nullptr || (queue_of(*busiest) == 0U && queue_of(answer) > 0U)) busiest = &answer;

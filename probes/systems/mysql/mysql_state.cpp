@@ -36,7 +36,8 @@ ReplicationChannel read_mysql_channel(const wire::SqlRow& row) {
       static_cast<std::uint16_t>(parse_uint64(either("source_port", "master_port")).value_or(0));
   const auto uuid = either("source_uuid", "master_uuid"),
              receiver = either("replica_io_running", "slave_io_running");
-  constexpr std::array<std::string_view, 3> kWaitsForBackup{"Waiting for backup lock", "Waiting for global read lock", "Waiting for commit lock"};
+  constexpr std::array<std::string_view, 3> kWaitsForBackup{
+      "Waiting for backup lock", "Waiting for global read lock", "Waiting for commit lock"};
   const bool by_position = row["auto_position"] == "0";
   const auto applied =
       wire::parse_log_position(either("relay_source_log_file", "relay_master_log_file"),
@@ -57,7 +58,8 @@ ReplicationChannel read_mysql_channel(const wire::SqlRow& row) {
           .has_until = !row["until_condition"].empty() && row["until_condition"] != "None",
           .received_position = by_position ? received : std::nullopt,
           .unapplied = received && received == applied ? std::optional<std::uint64_t>(0) : std::nullopt,
-.awaits_backup = std::ranges::contains(kWaitsForBackup, either("replica_sql_running_state", "slave_sql_running_state"))};
+          .awaits_backup = std::ranges::contains(
+              kWaitsForBackup, either("replica_sql_running_state", "slave_sql_running_state"))};
 }
 
 std::optional<std::uint64_t> MysqlState::count_unapplied() const {

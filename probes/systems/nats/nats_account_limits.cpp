@@ -65,7 +65,8 @@ Task<void> NatsAccountLimits::check_connections(HttpMember* server, Facts& into,
                                           &wire::parse_nats_account_refusal, deadline);
   closed_connections_.observe(server->name(), reply);
   if (!reply || reply->value.ago.value_or(Nanoseconds::max()) > kRecentRefusal) {
-    next_request = now + (closed_connections_.is_denied(server->name()) ? OptionalPart::kDeniedPause : kClosedConnectionsInterval);
+    next_request = now + (closed_connections_.is_denied(server->name()) ? OptionalPart::kDeniedPause
+                                                                        : kClosedConnectionsInterval);
     co_return;
   }
   into.service.push_back(

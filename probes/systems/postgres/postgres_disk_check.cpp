@@ -4,9 +4,9 @@
 #include <string_view>
 
 #include "daemon/core/base/error_codes.hpp"
+#include "probes/common/members/optional_requests.hpp"
 #include "probes/common/service/check_result.hpp"
 #include "probes/common/service/disk_errors.hpp"
-#include "probes/common/members/optional_requests.hpp"
 
 namespace qw::probes {
 namespace {
@@ -50,7 +50,8 @@ void PostgresDiskCheck::run(const PostgresSaid& primary, const PostgresConnectio
     if (!failure_) is_full_ = !result;
   }
   if (is_full_ && failure_) {
-    into.warnings.push_back(failed_request(GapPart::alarms, "the state of its full disk", *failure_, primary.member));
+    into.warnings.push_back(
+        failed_request(GapPart::alarms, "the state of its full disk", *failure_, primary.member));
   } else if (is_full_) {
     into.service.push_back(
         reported_refusal(primary.member, primary.asked, Operation::write, /*essential=*/true,

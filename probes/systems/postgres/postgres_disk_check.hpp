@@ -25,8 +25,8 @@ class PostgresDiskCheck {
 
   std::shared_ptr<Session> session_;
   std::unique_ptr<BackgroundJob> job_;
-  bool is_full_ = false;          ///< as of the last query that showed the state of the disk
-  std::optional<Error> failure_;  ///< of the last query, if it showed nothing
+  bool is_full_ = false;                       ///< as of the last query that showed the state of the disk
+  std::optional<Error> failure_;               ///< of the last query, if it showed nothing
   std::optional<std::uint64_t> transactions_;  ///< at the last query
   SteadyTime next_;
 };

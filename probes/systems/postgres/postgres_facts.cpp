@@ -213,7 +213,7 @@ void read_activity(const PostgresTable& table, PostgresSaid& into) {
                    .idle_clients = row.number(Column::idle_clients),
                    .write_checks = row.number(Column::write_checks).value_or(0),
                    .cluster_name = row.name(Column::cluster_name),
-                   
+
                    .xid_age = row.number(Column::xid_age),
                    .multixact_age = row.number(Column::multixact_age),
                    .connections = row.number(Column::connections),

@@ -77,8 +77,8 @@ struct PostgresActivity {
   std::optional<std::uint64_t> idle_clients = std::nullopt;
   std::uint64_t write_checks = 0;  ///< sessions of any daemon's write check
   std::string cluster_name = {};
-  
-  std::optional<std::uint64_t> xid_age = {}, multixact_age = {};  ///< of the oldest database
+
+  std::optional<std::uint64_t> xid_age = {}, multixact_age = {};         ///< of the oldest database
   std::optional<std::uint64_t> connections = {}, connection_limit = {};  ///< the limit excludes reserved ones
   std::uint64_t databases = 0;
   std::optional<std::uint64_t> autovacuum = {};  ///< changes when a worker begins or finishes a table

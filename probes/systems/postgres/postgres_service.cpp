@@ -6,8 +6,8 @@
 #include <chrono>
 #include <utility>
 
-#include "probes/common/service/check_result.hpp"
 #include "daemon/core/model/request_evidence.hpp"
+#include "probes/common/service/check_result.hpp"
 
 namespace qw::probes {
 namespace {

@@ -1,11 +1,11 @@
 #pragma once
 #include <cstdint>
 #include <deque>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
 #include <vector>
-#include <map>
 
 #include "probes/probe_memory.hpp"
 #include "probes/systems/postgres/postgres_cluster.hpp"

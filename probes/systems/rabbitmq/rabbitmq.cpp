@@ -314,7 +314,7 @@ class Rabbitmq final : public MemberProbe<HttpMember, RabbitmqState> {
       if (self == state.nodes.end()) continue;
       if (self->uptime && names_.contains(state.self))
         into.processes.push_back({.member = member, .asked = times, .uptime = self->uptime});
-      }
+    }
 
     into.service.push_back(not_verified(Operation::read, "a read would take a message from a queue"));
     const auto request = [this](const std::string& node, SteadyTime until) {

@@ -145,7 +145,7 @@ Task<void> RabbitmqLeaders::fetch_replicas(HttpMember& node, const RabbitmqNodes
                       .essential = true,
                       .what = "entries of quorum queues wait to be committed",
                       .may_be_routine = true,
-.needs_progress = true};
+                      .needs_progress = true};
   std::uint64_t committed = 0;
   for (const auto& queue : busiest_) {
     // The request would block on a member that is down.

@@ -23,7 +23,7 @@ RabbitmqLimits RabbitmqLimits::of_vhosts() {
            .limits = "the limits of virtual hosts",
            .connections = "the connections of a virtual host",
            .permission = "the tag monitoring",
-.interval = std::chrono::seconds(30)},
+           .interval = std::chrono::seconds(30)},
           std::string(wire::kRabbitmqCheckVhost)};
 }
 
@@ -34,7 +34,7 @@ RabbitmqLimits RabbitmqLimits::of_users(std::string own) {
            .limits = "the limits of users",
            .connections = "the connections of a user",
            .permission = "the tag administrator since RabbitMQ 4.2.9",
-.interval = std::chrono::seconds(90)},
+           .interval = std::chrono::seconds(90)},
           std::move(own)};
 }
 

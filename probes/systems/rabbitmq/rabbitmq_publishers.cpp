@@ -81,7 +81,7 @@ void RabbitmqPublishers::report(const RequestTimes& times, Facts& into) const {
                                  .waiting = waiting,
                                  .progress = std::move(progress),
                                  .may_be_routine = true,
-.needs_progress = true});
+                                 .needs_progress = true});
   };
   add("publishers wait for confirmations", waiting_channels_, std::to_string(totals_->confirmed));
   add("published messages wait to be stored", unstored_,

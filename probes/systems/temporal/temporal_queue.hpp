@@ -93,7 +93,8 @@ class TemporalQueue {
   std::string failing_;                ///< a workflow with reported problems that cannot be described
   std::optional<SteadyTime> sampled_, searched_for_retries_;
   SteadyTime listed_;
-  OptionalPart retry_searches_{GapPart::workflows, "older workflows with retried activities", "permission to list workflows"};
+  OptionalPart retry_searches_{GapPart::workflows, "older workflows with retried activities",
+                               "permission to list workflows"};
 };
 
 /// The age of the oldest task, given the `reported` age and the age `before`, which was computed `since` ago.

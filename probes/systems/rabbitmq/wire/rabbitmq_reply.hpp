@@ -45,7 +45,7 @@ struct RabbitmqNode {
   bool khepri = false;  ///< Khepri is running; both are false while the node has no statistics
   std::optional<bool> memory_alarm = std::nullopt, disk_alarm = std::nullopt;
   std::optional<Nanoseconds> uptime = std::nullopt;
-  
+
   std::uint64_t descriptors = 0, max_descriptors = 0;  ///< sockets before 4.0, and open files since then
   std::uint64_t disk_free = 0, disk_free_limit = 0;
   std::optional<std::uint64_t> connections_created = std::nullopt;
