@@ -43,7 +43,7 @@ bool is_urgent(const Facts& facts) {
 }  // namespace
 
 Result<Facts> unless_short_of_resources(Result<Facts> facts) {
-  if (!facts) return facts;
+  if (!facts || facts->responded.empty()) return facts;
   const auto unknown = std::ranges::find_if(
       facts->unanswered, [](const Unanswered& member) { return member.error.code() == codes::kOwnShortage; });
   if (unknown == facts->unanswered.end() || is_urgent(*facts)) return facts;

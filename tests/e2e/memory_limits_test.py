@@ -139,8 +139,10 @@ class MemoryLimits(unittest.TestCase):
                 self.subTest(text[:60]),
                 concurrent.futures.ThreadPoolExecutor(4) as clients,
             ):
+                # Two queries run at a time, and may exhaust their shared memory before their own limits.
                 for result in clients.map(query, [text] * 4):
-                    self.assertIn(expected, result)
+                    self.assertRegex(result, f"{expected}|not enough memory for this query")
+                self.assertIn(expected, query(text))
                 self.check_peak(daemon.take_peak(), expected)
 
     def test_clients_that_stall(self):
@@ -194,6 +196,57 @@ class MemoryLimits(unittest.TestCase):
         members = self.members(20, lambda connection, _: connection.sendall(reply))
         report = self.probe_once(system="patroni", members=members)
         self.assertEqual(report.count('"claim":"not_leader"'), 20, report[:2000])
+
+    def test_queries_give_way_to_replies(self):
+        reply = http_reply(b'{"role":"replica","state":"running","a":[' + b"0," * 1_200_000 + b"0]}")
+        members = self.members(3, lambda connection, _: connection.sendall(reply))
+        daemon = self.start(targets=[{"system": "patroni", "name": "a", "members": members, "timeout": "5s"}])
+        form = urllib.parse.urlencode({"query": f'label_join({LARGE_LABEL % MANY_SERIES}, "b", "x", "t")'}).encode()
+
+        def query(_):
+            try:
+                with urllib.request.urlopen(daemon.url + "/api/v1/query", form, timeout=120) as answer:
+                    return answer.read() and answer.status
+            except urllib.error.HTTPError as refusal:
+                with refusal:
+                    return refusal.status
+
+        with concurrent.futures.ThreadPoolExecutor(6) as clients:
+            self.assertLessEqual(set(clients.map(query, range(60))), {200, 503})
+        until(lambda: daemon.values("quorumwatch_member_up") == [1, 1, 1], PATIENCE, "all members to respond")
+        self.assertEqual(query(0), 200)
+        self.check_peak(daemon.take_peak())
+
+    def test_huge_replies_that_stall_do_not_hold_up_another_target(self):
+        status = b'{"role":"master","state":"running","a":"%b"}'
+        stalled = []
+
+        def stall(connection, _):
+            stalled.append(connection)
+            connection.sendall(http_reply(status % (b"x" * 15_000_000))[:12_000_000])
+
+        healthy = http_reply(status % (b"x" * 400_000))
+        slow = {"name": "slow", "members": self.members(4, stall), "interval": "2m", "timeout": "2m"}
+        fast = {"name": "fast", "members": self.members(1, lambda connection, _: connection.sendall(healthy))}
+        daemon = self.start(targets=[{"system": "patroni"} | target for target in (slow, fast)])
+        until(lambda: len(stalled) >= 4, PATIENCE, "the huge replies")
+        rounds = 'quorumwatch_probe_rounds_total{target="fast"}'
+        before = sum(daemon.values(rounds))
+        until(lambda: sum(daemon.values(rounds)) >= before + 3, PATIENCE, "three more probe rounds")
+        self.assertEqual(daemon.values('quorumwatch_probe_success{target="fast"}'), [1])
+
+    def test_many_long_expressions(self):
+        rules = [{"alert": f"A{number}", "expr": "+".join("a" * 100)} for number in range(15_000)]
+        file = self.write("rules.yml", {"groups": [{"name": "long", "rules": rules}]})
+        self.assertEqual(self.run_command("check-rules", file).count("more than 200000 selectors"), 1)
+
+    def test_many_large_target_files(self):
+        for number in range(100):
+            members = [f"10.0.{member // 250}.{member % 250}:1" for member in range(100)]
+            targets = [{"system": "redis", "name": f"r{number}-{each}", "members": members} for each in range(90)]
+            self.write(f"team-{number}.yml", {"targets": targets})
+        config = self.write("q.yml", {"target_files": ["team-*.yml"]})
+        self.assertIn("divide the targets among several daemons", self.run_command("check", config))
 
     def test_streamed_replies_wait_for_each_other(self):
         listing = http_reply(b'{"server_id":"a","consumers":5000,"a":"' + b"x" * 15_000_000 + b'"}')

@@ -14,7 +14,7 @@ EXEMPT = "955eb6376fd8"
 # The latest release that is known to be published, with or without a tag.
 PUBLISHED = "0.7.0"
 # A later state of main that is known to be published. Advance it when clang-tidy or the gate's live tests take too long.
-PUBLISHED_COMMIT = "067d9547"
+PUBLISHED_COMMIT = "e189012f"
 NOT_HERE = 77
 INCLUDE = re.compile(rb'^#include "(?:\w+/)*([\w.]+)"$', re.M)
 

@@ -21,7 +21,7 @@ EXPECTED = {
         ("PartitionsUnderMinIsr", "critical", "broker 1"),
         ("WritesFailing", "critical", "no active KRaft controller"),
     ],
-    "mysql-backup-lock": [("WritesFailing", "critical", "inserts wait")],
+    "mysql-backup-lock": [("WritesFailing", "critical", "writers wait for a lock on the whole server")],
     "mongodb-majority-times-out": [("WritesFailing", "critical", "request a majority time out")],
     "mongodb-majority-waits": [("WritesFailing", "critical", "wait for the majority")],
     "mongodb-hung-lock": [("CommitsHang", "critical", "fsyncLock")],
@@ -38,6 +38,7 @@ EXPECTED = {
     "opensearch-indexing-pressure": [("WritesFailing", "critical", "indexing pressure")],
     "opensearch-routine": [],
     "postgres-rollbacks": [],
+    "postgres-pool-at-its-limit": [],
     # The first two minutes of campaign seed 8001, whose disk freezes for 10 to 14 s at a time.
     "postgres-short-freezes": [("WritesFailing", "critical", "wait for a WAL write")],
     "rabbitmq-frozen-disk": [("WritesFailing", "critical", "publishers wait for confirmations")],
@@ -52,6 +53,7 @@ EXPECTED = {
     "redis-blocking-workers": [],
     "redis-empty-shard": [("ClusterReset", "critical", "0-5460")],
     "redis-seed-is-down": [],
+    "redis-cache-restarts-empty": [],
     "zookeeper-frozen-disk": [("WritesFailing", "critical", "wait for the transaction log")],
 }
 

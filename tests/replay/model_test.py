@@ -21,7 +21,6 @@ FAULTS = {
     "postgres.password": ["wrong_password"],
     "postgres.disk_full_checked": ["disk_full"],
     "postgres.hung": ["hang part=2"],
-    "postgres.connections_exhausted": ["database_full"],
     "redis.outage": ["crash part=0", "sentinel_crash part=0", "sentinel_crash part=1"],
     "redis.partition": ["partitioned of=0"],
     "redis.password": ["wrong_password"],

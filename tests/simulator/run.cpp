@@ -175,6 +175,7 @@ std::string_view name_of(Harm harm) {
   static constexpr std::array<std::string_view, kHarms> kNames{"outage",
                                                                "unseen",
                                                                "database_full",
+                                                               "locked_writes",
                                                                "shards_degraded",
                                                                "shards_offline",
                                                                "more_shards_offline",

@@ -111,9 +111,12 @@ enum class FaultKind : std::uint8_t {
   rolling_restart,
   switchover,
   // No seed draws these. Only `port_closed` applies to Raft.
-  port_closed,  ///< the member works, but refuses the daemons' connections
-  log_reset,    ///< the primary's position starts again, which disconnects its replicas
-  demotion,     ///< the primary is made a replica of an unknown server
+  port_closed,    ///< the member works, but refuses the daemons' connections
+  log_reset,      ///< the primary's position starts again, which disconnects its replicas
+  backup_pause,   ///< as replay_paused, and the replica reports that it was paused
+  writes_locked,  ///< a lock on the primary holds up all writes
+  clients_gone,   ///< no client writes to the primary
+  demotion,       ///< the primary is made a replica of an unknown server
   // Of the configuration of all daemons. They reload it when the fault begins and when it ends.
   target_removed,
   target_renamed,

@@ -1,6 +1,7 @@
 """What the set-ups share: a lab, the documented accounts, and a daemon with the shipped rules."""
 
 import contextlib
+import json
 import os
 import re
 import signal
@@ -28,6 +29,16 @@ class Watching(Pasting):
         names = self.lab("up", system, *options, skip=f"{system} cannot be had here")["started"]
         nodes = self.lab("show")["nodes"]
         return [nodes[name]["address"] for name in names]
+
+    def node(self, name):
+        """As of the lab's last change, so `state` may be outdated."""
+        return json.loads(Path(self.path("lab/state.json")).read_text(encoding="utf-8"))["nodes"][name]
+
+    def in_network_of(self, name, *command):
+        pid = self.node(name)["pid"]
+        return subprocess.run(
+            ["nsenter", f"--target={pid}", "--net", *command], capture_output=True, text=True, check=True
+        ).stdout
 
     def watch(self, targets, name="daemon", at=None, prefix=(), interval="2s"):
         self.shell(f"cp {ROOT}/dashboards/alerts/*.rules.yml .; mkdir -p -m 777 {name}-state")

@@ -16,6 +16,7 @@ inline constexpr std::string_view kScrapesGroup = "quorumwatch-scrapes";
 void inline_scraped_series(RuleGroup& group);
 
 /// Like read_rule_file(), but keeps those rules.
-RuleFile read_rule_file_for_prometheus(std::string_view text, const std::string& file);
+RuleFile read_rule_file_for_prometheus(std::string_view text, const std::string& file,
+                                       promql::ParseBudget* budget = nullptr);
 
 }  // namespace qw::rules

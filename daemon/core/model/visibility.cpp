@@ -8,7 +8,7 @@
 namespace qw {
 
 bool is_lost(const Error& error) {
-  if (error.code() == codes::kTlsStalled) return false;
+  if (error.code() == codes::kTlsStalled || error.code() == codes::kOwnShortage) return false;
   return error.kind() == ErrorKind::timeout || error.kind() == ErrorKind::unreachable;
 }
 

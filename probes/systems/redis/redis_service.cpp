@@ -87,8 +87,8 @@ void RedisService::add_history(const RedisNodeState& node, const wire::RedisStor
   } else if (keeps_data && keys >= kKeysOfData) {
     history.position = kKeysOfData;
     into.histories.push_back(std::move(history));
-  } else if (keeps_data && master.has_held_data && keys == 0) {
-    // The keys were consumed or have expired, so the master may start empty from now on.
+  } else if (keeps_data && (master.has_held_data || storage.keys > 0) && keys == 0) {
+    // The keys were consumed or will expire, so the master may start empty from now on.
     history.resettable = true;
     into.histories.push_back(std::move(history));
   }

@@ -19,7 +19,7 @@ class Mariadb(DefaultDaemons):
     def inserts_behind(self, lock):
         with concurrent.futures.ThreadPoolExecutor(3) as pool, mysql.holding(self.primary, lock):
             for _ in range(3):
-                pool.submit(mysql.sql, self.primary, "INSERT INTO lab.orders VALUES (NULL)")
+                pool.submit(mysql.sql, self.primary, "INSERT INTO lab.orders VALUES (NULL), (NULL), (NULL)")
             yield
 
     def test_routine_work_is_quiet_but_a_hung_backup_pages(self):
@@ -27,6 +27,8 @@ class Mariadb(DefaultDaemons):
         mysql.sql(self.primary, "CREATE TABLE lab.orders (id int AUTO_INCREMENT PRIMARY KEY)")
         self.variables = {"MYSQL": f"mariadb --no-defaults -h {self.primary} -ulab -plab"}
         self.paste(self.account)
+        if self.account == "mariadb":
+            self.paste("mariadb-lock-waits")
         daemon = self.watch(printed("mysql", members), interval="5s")
         daemon.expect_values("count(q_mysql_writable)", 3)
         mysql.sql(self.primary, "SET GLOBAL innodb_lock_wait_timeout = 900")
@@ -39,13 +41,13 @@ class Mariadb(DefaultDaemons):
             for _ in range(3):
                 pool.submit(mysql.sql, self.primary, "SELECT SLEEP(900)")
             for _ in range(ROUNDS_UNTIL_A_PAGE):
-                mysql.sql(self.primary, "UPDATE lab.orders SET id = 0 WHERE id < 0; " * 3)
+                mysql.sql(self.primary, "INSERT IGNORE INTO lab.orders VALUES (1); " * 3)
                 daemon.rounds(1)
             mysql.end_sessions(self.primary, "state = 'User sleep'")
         daemon.expect_quiet()
 
         with self.inserts_behind("FLUSH TABLES WITH READ LOCK"):
-            self.await_page(daemon, "WritesFailing", "inserts wait")
+            self.await_page(daemon, "WritesFailing", "writers wait for a lock on the whole server")
         daemon.expect_resolved()
 
 

@@ -39,6 +39,16 @@ class Evidence(DefaultDaemons):
         self.assertEqual(self.temporary_files(), during_errors, "an idle server is checked again")
         daemon.expect_quiet()
 
+    def test_a_pool_as_large_as_its_limit_does_not_page(self):
+        (self.primary,) = self.servers("postgres", "--standbys", "0")
+        self.sql("CREATE DATABASE shop CONNECTION LIMIT 2")
+        client = [PSQL, "-X", "-h", self.primary, "-U", "nobody", "shop"]
+        with subprocess.Popen(client, stdin=subprocess.PIPE), subprocess.Popen(client, stdin=subprocess.PIPE):
+            daemon = self.start_daemon("pool", "postgres", [self.primary], username="monitor")
+            daemon.expect_values('q_headroom_ratio{name="shop"}', 0)
+            daemon.rounds(2 * ROUNDS_UNTIL_A_PAGE)
+            self.assertEqual([alert for alert in daemon.alerts() if alert["labels"]["severity"] == "critical"], [])
+
 
 if __name__ == "__main__":
     main()

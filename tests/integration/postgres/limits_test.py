@@ -62,7 +62,9 @@ class Limits(watching.Watching):
         with subprocess.Popen(client, stdin=subprocess.PIPE):
             daemon.expect_values('q_headroom_ratio{name="my shop"}', 0.5)
             with subprocess.Popen(client, stdin=subprocess.PIPE):
-                daemon.expect_alert("ReadsFailing", "the database my shop fail: its limit of 2 is reached")
+                daemon.expect_values('q_headroom_ratio{name="my shop"}', 0)
+                daemon.rounds(3)
+                self.assertEqual(daemon.values("q_service_failure_info"), [])
         daemon.expect_values('q_headroom_ratio{name!=""}')
 
     def test_role_connection_limit(self):
@@ -70,9 +72,9 @@ class Limits(watching.Watching):
         daemon = self.watch(self.target)
         client = [PSQL, "-X", "-h", self.server, "-U", "nobody", "postgres"]
         with subprocess.Popen(client, stdin=subprocess.PIPE), subprocess.Popen(client, stdin=subprocess.PIPE):
-            daemon.expect_values('q_service_failure_info{reason=~".*the role nobody fail: its limit of 2 .*"}', 1)
-            daemon.expect_values("q_service_outage_seconds")
-        daemon.expect_values("q_service_failure_info")
+            daemon.expect_values('q_headroom_ratio{name="role nobody"}', 0)
+            self.assertEqual(daemon.values("q_service_failure_info"), [])
+        daemon.expect_values('q_headroom_ratio{name!=""}')
 
 
 if __name__ == "__main__":

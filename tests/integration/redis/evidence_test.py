@@ -81,6 +81,21 @@ class Evidence(DefaultDaemons):
         self.await_page(daemon, "ClusterReset", "")
         daemon.expect_values('q_cluster_reset{scope="0-5460"}', 1)
 
+    def test_a_cache_restarts_empty(self):
+        (address,) = self.servers("redis", "--replicas", "0", "--sentinels", "0")
+        (name,) = self.lab("show")["nodes"]
+        command(address, "EVAL", "for key = 1, 500 do redis.call('SET', key, 'page', 'EX', 3600) end", 0)
+        command(address, "SAVE")
+        daemon = self.start_daemon("cache", "redis", [address])
+        daemon.rounds(3)
+        self.lab("kill", name)
+        Path(self.path("lab/data"), name, "dump.rdb").unlink()
+        with barrier.same_step():
+            self.lab("start", name)
+        daemon.rounds(ROUNDS_UNTIL_A_PAGE)
+        self.assertEqual(command(address, "DBSIZE"), 0)
+        daemon.expect_quiet()
+
     def restart(self, name):
         """Within the node timeout, so that the node stays a master."""
         self.lab("kill", name)

@@ -22,7 +22,7 @@ class Wiretap:
         self.sent = bytearray()
         self.handshakes = self.connections = 0
         self.listener = test.enterContext(socket.create_server(("127.0.0.1", 0)))
-        self.address = f"127.0.0.1:{self.listener.getsockname()[1]}"
+        self.port = self.listener.getsockname()[1]
         threading.Thread(target=self.accept, daemon=True).start()
 
     def accept(self):
@@ -55,13 +55,13 @@ class Wiretap:
 
 
 class Preference(watching.Watching):
-    def connect(self, keys="", fault=None, password=PASSWORD):
+    def connect(self, keys="", fault=None, password=PASSWORD, host="127.0.0.1"):
         """Configures a target that reaches the server through a new wiretap."""
         wiretap = Wiretap(self, self.server, fault)
         self.write("password", password)
         self.write(
             "quorumwatch.yml",
-            f"targets: [{{system: {self.system}, name: lab, members: ['{wiretap.address}'], username: monitor, "
+            f"targets: [{{system: {self.system}, name: lab, members: ['{host}:{wiretap.port}'], username: monitor, "
             f"password_file: password, interval: 2s, write_check: true, {keys}}}]\n",
         )
         return wiretap
@@ -131,6 +131,31 @@ class Preference(watching.Watching):
         daemon.rounds(6)
         self.assertGreater(wiretap.handshakes, 2)
         self.assertNotIn(PASSWORD.encode(), wiretap.sent)
+        self.assertEqual(daemon.values('q_problem{code="target_down"}'), [])
+
+    def test_postgres_sends_the_server_name(self):
+        self.postgres()
+        self.admit("hostssl all monitor all scram-sha-256")
+        wiretap = self.connect(host="localhost")
+        self.all_answered()
+        self.assertIn(b"localhost", wiretap.sent)
+
+    def test_mariadb_falls_back_while_the_path_holds_its_handshakes(self):
+        """Unlike a wiretap, the path leaves the stalled connections open."""
+        address = self.mysql("--tls")
+        # The payload begins after a TCP header of 32 bytes, and a record of the handshake begins with 0x1603.
+        rule = "tcp sport 3306 @th,256,16 0x1603 drop"
+        self.in_network_of(
+            "mysql-1", "nft", f"table ip mtu {{ chain out {{ type filter hook output priority 0; {rule}; }}; }}"
+        )
+        self.write("password", PASSWORD)
+        daemon = self.watch(
+            f"- {{system: mysql, name: lab, members: [{address}], username: monitor, password_file: password}}\n",
+            interval="2s",
+        )
+        daemon.expect_text("the handshake timed out.*tls: false")
+        daemon.expect_values("q_member_up", 1)
+        self.assertEqual(daemon.fired(), set())
 
     def test_postgres_returns_to_tls_when_the_server_requires_it(self):
         self.postgres()

@@ -39,6 +39,29 @@ bool is_member_down(const Audit& audit, const Notice& notice, Index cluster, int
   return unreachable.any() || std::ranges::any_of(audit.scenario().faults, fails_coordinator);
 }
 
+/// No request shows whether the writes that this alert reports would be served.
+bool is_idle(const Audit& audit, const Notice& notice, int at) {
+  const auto cluster = cluster_of(notice);
+  return cluster && notice.alert() == "WritesFailing" && !audit.scenario().clusters[*cluster].write_check &&
+         audit.scenario().has(FaultKind::clients_gone, at, *cluster);
+}
+
+/// A page that ends as a recovery needs a response of its cluster that could have shown one.
+void check_evidence_of_recovery(Audit& audit, const Notice& notice) {
+  const auto cluster = cluster_of(notice);
+  // A report of lost data has no recovery, and another daemon can relieve this one of a shared target.
+  if (!cluster || notice.saw_no_recovery || !was_resolved(audit, notice) || audit.is_shared(*cluster) ||
+      is_one_of(notice, {"DivergedWrites"}))
+    return;
+  const int latest = audit.longest_interval() + kLongestCalm + kQuietPeriod;
+  const auto shows_service = [&](int at) {
+    return audit.sight(daemon_of(notice), *cluster, at).has_response && !is_idle(audit, notice, at) &&
+           (notice.alert() != "WritesFailing" || !audit.is_harmed({*cluster, Harm::locked_writes}, at));
+  };
+  if (!audit.ever(std::max(notice.began, notice.ended - latest), notice.ended + 1, shows_service))
+    audit.add(3, "ends as a recovery without evidence", notice, notice.ended);
+}
+
 void check_early_end(Audit& audit, const Duty& duty, const Notice& notice) {
   using enum Exception;
   const auto concern = duty.concern;
@@ -70,7 +93,7 @@ void check_early_end(Audit& audit, const Duty& duty, const Notice& notice) {
   // Only the time in which the cluster responds without the member counts towards the 15 minutes.
   const auto counts = [&](int at) {
     return audit.sight(daemon_of(notice), concern.cluster, at).has_response &&
-           is_member_down(audit, notice, concern.cluster, at);
+           (is_member_down(audit, notice, concern.cluster, at) || is_idle(audit, notice, at));
   };
   int unconfirmed_since = end;
   for (int responded = 0; unconfirmed_since > 0 && responded < kLongPeriod - 60; --unconfirmed_since)
@@ -189,7 +212,7 @@ class LateEndCheck {
     };
     if (std::ranges::any_of(audit_->duties(), is_late)) return true;
     const auto has = [&](Harm harm) { return audit_->is_harmed({*cluster_, harm}, at); };
-    const bool is_wider = has(Harm::outage) || has(Harm::split_brain) || has(Harm::database_full);
+    const bool is_wider = has(Harm::outage) || has(Harm::split_brain);
     const bool is_of_shards = is_one_of(*notice_, {"PartitionsLeaderless", "PartitionsUnderMinIsr"});
     return (is_wider && audit_->allows(Exception::wider_harm_prolongs_page)) ||
            (is_of_shards && (has(Harm::shards_degraded) || has(Harm::shards_offline)));
@@ -219,7 +242,9 @@ class LateEndCheck {
            is_member_down(*audit_, *notice_, *cluster_, at);
   }
   bool shows_recovery(int at) const {
-    if ((!cluster_ && audit_->allows(Exception::cause_ends_late)) || has_growing_backlog(at)) return false;
+    if ((!cluster_ && audit_->allows(Exception::cause_ends_late)) || has_growing_backlog(at) ||
+        is_idle(*audit_, *notice_, at))
+      return false;
     if (for_all_witnesses(at, &Sight::is_complete)) return true;
     return std::ranges::any_of(duties_, [&](const Duty* duty) {
       const auto [cluster, harm, part] = duty->concern;
@@ -272,6 +297,7 @@ void check_ends(Audit& audit) {
     if (notice.notified == kNever) continue;
     check_period(audit, notice);
     check_final_recovery(audit, notice);
+    if (notice.is_page) check_evidence_of_recovery(audit, notice);
     if (notice.is_page) LateEndCheck(audit, notice).run();
   }
   for (const auto& duty : audit.duties()) {

@@ -53,7 +53,7 @@ std::vector<Promise> promises_for(const Scenario& scenario, Index cluster) {
   std::vector<Promise> out{
     {.harm = outage, .alerts = outages, .least = 8, .most = outage_wait(system)},
     {.harm = unseen, .alerts = outages, .least = 8, .most = 60},
-    {.harm = database_full, .alerts = {"ReadsFailing"}, .least = 8, .most = 15},
+    {.harm = locked_writes, .alerts = {"WritesFailing"}, .least = 55, .most = 65},
     {.harm = shards_degraded, .alerts = {"PartitionsUnderMinIsr"}, .least = 30, .most = 30},
     {.harm = shards_offline, .alerts = {"PartitionsLeaderless"}, .least = 30, .most = 30},
     // A growing number of shards notifies at most every five minutes.
@@ -137,7 +137,7 @@ bool replaces(const Run& run, const Notice& notice, Concern concern, const Promi
   if (harm == shards_degraded && notice.alert() == "PartitionsLeaderless") return true;
   if (harm == replica_lag && !promise.is_page && notice.alert() == "MemberUnanswered")
     return names_part(run.scenario, notice, concern);
-  const bool is_part = harm >= database_full && harm <= more_shards_offline;
+  const bool is_part = harm >= locked_writes && harm <= more_shards_offline;
   return (is_part || harm == no_failover || harm == member_down) &&
          names_outage(notice, run.scenario.clusters[concern.cluster].system);
 }

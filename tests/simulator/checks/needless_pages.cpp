@@ -142,8 +142,8 @@ class PageCheck {
     if (is_about(Harm::replica_lag)) return audit_->may_count_as_lag(*cluster_, at);
     // A server reports the age of a backlog, whatever the name of its target was.
     if (is_about(Harm::consumer_lag)) return audit_->is_harmed(duties_.front()->concern, at);
-    if (is_about(Harm::outage) || is_about(Harm::database_full))
-      return has(Harm::outage) || has(Harm::database_full);
+    if (is_about(Harm::outage) || is_about(Harm::locked_writes))
+      return has(Harm::outage) || has(Harm::locked_writes);
     return (is_about(Harm::shards_degraded) || is_about(Harm::shards_offline)) &&
            (has(Harm::shards_degraded) || has(Harm::shards_offline));
   }

@@ -31,7 +31,7 @@ class PrimaryCluster : public Cluster {
       server.has_clients = server.is_primary && runs(member) && env().is_online(host(member)) &&
                            (server.has_clients || member == primary_);
       if (server.has_clients && !has(FaultKind::disk_full)) {
-        server.position += 100;
+        server.position += is_writing() ? 100 : 0;
         ++writable;
       }
       primaries += server.is_primary && runs(member) ? 1U : 0U;
@@ -44,6 +44,7 @@ class PrimaryCluster : public Cluster {
     out.set(Harm::outage, writable == 0);
     out.set(Harm::split_brain, primaries > 1);
     out.set(Harm::database_full, has(FaultKind::database_full));
+    out.set(Harm::locked_writes, has(FaultKind::writes_locked));
     consumers_.step(writable > 0, out);
     return out;
   }
@@ -69,7 +70,7 @@ class PrimaryCluster : public Cluster {
     }
 
     const bool sees_primary = responds_to(daemon, primary_) && !is_replica(primary_);
-    out.decidable.set(Harm::database_full, sees_primary);
+    out.decidable.set(Harm::locked_writes, sees_primary && !has(FaultKind::clients_gone));
     // The Redis primary lists all groups of a stream.
     if (sees_primary && seen_primaries == 1) consumers_.reveal(out, true);
     for (Index member = 0; member < size(); ++member) {
@@ -95,6 +96,7 @@ class PrimaryCluster : public Cluster {
       if (!is_redis() && poll.only.empty()) describe_slots_and_databases(poll, member);
       if (servers_[member].is_primary) primaries.push_back(member);
     }
+    if (primaries.size() == 1 && poll.only.empty()) describe_writers(poll, primaries[0]);
     if (primaries.size() == 1) check_write(poll, endpoint(primaries[0]));
     if (consumers_.empty() || !poll.only.empty()) return;
     if (primaries.size() == 1) {
@@ -146,6 +148,23 @@ class PrimaryCluster : public Cluster {
     std::optional<Fork> fork;
   };
 
+  bool is_held(Index member) const {
+    return has(FaultKind::replay_paused, member) || has(FaultKind::backup_pause, member);
+  }
+  bool is_writing() const { return !has(FaultKind::writes_locked) && !has(FaultKind::clients_gone); }
+
+  void describe_writers(Poll& poll, Index primary) const {
+    const bool are_waiting = has(FaultKind::writes_locked) && !has(FaultKind::clients_gone);
+    poll.facts.pending_work.push_back({.member = endpoint(primary),
+                                       .asked = poll.times,
+                                       .essential = true,
+                                       .what = "writers wait for a lock",
+                                       .waiting = are_waiting ? 8U : 0U,
+                                       .progress = std::to_string(servers_[primary].position),
+                                       .may_be_routine = true,
+                                       .needs_progress = true});
+  }
+
   bool is_redis() const { return plan().system == System::redis; }
   std::string history_of(const Server& server) const {
     return fmt::format("{}/{}", lineage(), server.timeline);
@@ -183,7 +202,7 @@ class PrimaryCluster : public Cluster {
 
   /// Returns whether the member has all writes of the current primary.
   bool replicate(Index member) {
-    if (!streams(member) || has(FaultKind::replay_paused, member)) return member == primary_;
+    if (!streams(member) || is_held(member)) return member == primary_;
     auto& server = servers_[member];
     const auto& source = servers_[server.source];
     server.timeline = source.timeline;
@@ -227,6 +246,7 @@ class PrimaryCluster : public Cluster {
                              .forked_from = is_redis() ? server.fork : std::nullopt};
     if (!server.is_primary) position.link = streams(member) ? Link::up : Link::down;
     position.source = claim.follows.value_or("");
+    position.is_paused = has(FaultKind::backup_pause, member) && streams(member);
     if (!is_redis() && streams(member)) position.source_position = servers_[server.source].position;
     poll.facts.positions.push_back(position);
     for (Index other = 0; other < size(); ++other) {
@@ -234,7 +254,8 @@ class PrimaryCluster : public Cluster {
       position.member = endpoint(other);
       position.role = Role::replica;
       position.link = Link::up;
-      if (has(FaultKind::replay_paused, other)) position.position = servers_[other].position;
+      position.is_paused = false;
+      if (is_held(other)) position.position = servers_[other].position;
       poll.facts.positions.push_back(position);
     }
   }
@@ -255,7 +276,7 @@ class PrimaryCluster : public Cluster {
 
     if (has(FaultKind::database_full) && !is_replica(member)) {
       const probes::ConnectionLimit full{.name = "shop", .used = 20, .limit = 20};
-      full.report(endpoint(member), poll.times, "database", true, poll.facts);
+      full.report(endpoint(member), poll.facts);
     }
   }
 

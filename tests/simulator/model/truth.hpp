@@ -10,8 +10,9 @@ namespace qw::sim {
 /// What is wrong with a cluster. The model knows this independently of any probe.
 enum class Harm : std::uint8_t {
   outage,
-  unseen,  ///< no running daemon gets a response from any member
-  database_full,
+  unseen,         ///< no running daemon gets a response from any member
+  database_full,  ///< no client is known to be refused, so it only warns
+  locked_writes,
   shards_degraded,
   shards_offline,
   more_shards_offline,  ///< at least two

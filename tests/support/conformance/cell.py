@@ -29,6 +29,7 @@ class Cell:
     steady: float = 0  # the cluster has finished reacting
     restarted: float = 0  # the daemon is about to be restarted
     repaired: float = 0  # the steady phase ends
+    recovered: float = 0  # after a fault of writes, the cluster was repaired and its clients have returned
     # Recordings, as `quorumwatch record` writes them.
     watched: str = ""  # of the daemon that saw the fault begin, and was restarted during it
     fresh: str = ""  # of a daemon that started during the fault, without stored state

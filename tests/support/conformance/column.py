@@ -76,6 +76,7 @@ class Column(Watching):
     failover_seconds = 0  # how long the system may take to replace a leader whose disk has failed
 
     has_disks = False  # set by the runner for the disk scenarios
+    waiting_clients = 4  # in `writes_held`
     written_through = None  # the member of the last accepts_write()
 
     # Start.
@@ -87,6 +88,8 @@ class Column(Watching):
             return "The system stores no data, or has no write check."
         if scenario == "connections_exhausted" and not hasattr(cls, "exhaust_connections"):
             return "The lab sets no connection limit in this setup."
+        if scenario == "writes_held" and not hasattr(cls, "holding_writes"):
+            return "The lab has no command that holds up the writes of this setup."
         if scenario in cls.untested:
             return "This scenario is untested, because its test does not yet run to completion."
         if scenario in cls.needs_write_check:
@@ -159,7 +162,8 @@ class Column(Watching):
         """Without a command for it, leadership is handed over by a clean shutdown."""
         self.restart(self.leader())
 
-    # Faults. A column may also define exhaust_connections(clients), whose effect ends with that ExitStack.
+    # Faults. A column may also define exhaust_connections(clients), whose effect ends with that ExitStack,
+    # and the context manager holding_writes().
 
     def kill(self, name):
         self.lab("kill", name)
@@ -192,6 +196,18 @@ class Column(Watching):
                 self.written_through = name
                 return True
         return False
+
+    def stop_clients(self):
+        """Ends whatever accepts_write() has left waiting."""
+
+    def repair_disks(self, names):
+        """Many servers have exited, or stay read-only until they restart."""
+        self.lab("heal")
+        with barrier.same_step():
+            for name, node in self.lab("show")["nodes"].items():
+                if name in names and node["state"] != "dead":
+                    self.kill(name)
+        self.heal()
 
     def write_through(self, name, data):
         """Raises unless the data is stored within a few seconds. It is large, to use up what a server has preallocated on a full disk."""
@@ -227,10 +243,6 @@ class Column(Watching):
     def target(self, keys=None):
         return {"system": self.system, "name": "cluster", **(keys or self.keys())}
 
-    def node(self, name):
-        """As of the lab's last change, so `state` may be outdated."""
-        return json.loads(Path(self.path("lab/state.json")).read_text(encoding="utf-8"))["nodes"][name]
-
     def address(self, name):
         return self.node(name)["address"]
 
@@ -242,14 +254,6 @@ class Column(Watching):
 
     def run(self, name, *command, at=None):
         return self.lab("run", "--at", at or name, name, "--", *command)
-
-    def in_network_of(self, name, *command):
-        return subprocess.run(
-            ["nsenter", f"--target={self.node(name)['pid']}", "--net", *command],
-            capture_output=True,
-            text=True,
-            check=True,
-        ).stdout
 
     def hold_sessions(self, clients, count, *command):
         """Starts clients that stay connected until the ExitStack closes their input."""

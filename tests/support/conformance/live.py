@@ -7,7 +7,7 @@ import re
 import time
 from pathlib import Path
 
-from support.conformance import replaying, scenarios
+from support.conformance import scenarios
 from support.conformance.cell import Cell
 from support.conformance.cell_daemon import INTERVAL, CellDaemon
 from support.conformance.column import repeating, wait
@@ -200,6 +200,18 @@ class Play:
     def disk_frozen(self):
         self.break_disks("freeze")
 
+    def writes_held(self):
+        wait(self.column.accepts_write, "the first write")
+        with contextlib.ExitStack() as hold:
+            hold.enter_context(self.column.holding_writes())
+            with contextlib.ExitStack() as clients:
+                for _ in range(self.column.waiting_clients):
+                    clients.enter_context(repeating(self.column.accepts_write, 0.1))
+                wait(self.watched.active, "an alert")
+                self.observe(PAGE_OBSERVED_SECONDS, restart=False)
+            self.stay_without_clients(PAGE_OBSERVED_SECONDS)
+            self.end_with_clients(hold.close)
+
     def crash_loop(self):
         name = self.choose_member()
         fresh = self.start_daemon("fresh")
@@ -266,11 +278,24 @@ class Play:
             self.column.await_disk_check()
             seconds = PAGE_OBSERVED_SECONDS if self.cell.writes_failed else FAULT_SECONDS
             self.observe(seconds, restart=False)
-            self.restart_daemon(seconds)
         self.expect(self.cell.writes_failed in (0, written[-1]), "the client's writes succeeded again during the fault")
-        # The cell ends here. A thawed Redis primary accepts writes until Sentinel demotes it, which is a real split brain.
+        self.stay_without_clients(seconds)
+        if self.cell.writes_failed:
+            self.end_with_clients(lambda: self.column.repair_disks(names))
         self.watched.stop()
         self.column.lab("heal")
+
+    def stay_without_clients(self, seconds):
+        self.column.stop_clients()
+        self.watched.rounds(self.rounds_for(seconds))
+        self.restart_daemon(seconds)
+
+    def end_with_clients(self, repair):
+        repair()
+        with repeating(self.column.accepts_write, 1):
+            self.await_recovery()
+            self.watched.rounds(2)
+            self.cell.recovered = time.time()
 
     def expect(self, holds, problem):
         if not holds:
@@ -375,14 +400,11 @@ class Play:
             return
         action()
         self.column.settle()
+        self.await_recovery()
 
+    def await_recovery(self):
         def pages():
-            return [
-                alert
-                for alert in self.watched.active()
-                if alert.severity == "critical"
-                and "increase(" not in replaying.RULES["Quorumwatch" + alert.name]["expr"]
-            ]
+            return list(filter(scenarios.is_page_about_state, self.watched.active()))
 
         self.eventually(
             lambda: self.watched.values("min(q_probe_success)") == [1] and not pages(),

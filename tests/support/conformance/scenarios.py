@@ -64,7 +64,8 @@ def _reports_reset(alert, _):
     return alert.name == "ClusterReset"
 
 
-_PAGE_IF_WRITES_FAIL = "A page if a client's writes fail. Otherwise, an alert names the member."
+_PAGE_UNTIL_REPAIRED = "It stays when the clients leave, and ends after the repair."
+_PAGE_IF_WRITES_FAIL = f"A page if a client's writes fail. {_PAGE_UNTIL_REPAIRED} Otherwise, an alert names the member."
 _NO_PAGE = "No page, unless its replication lag reaches the critical threshold (10 minutes)."
 SCENARIOS = {
     "idle": Scenario("The cluster is healthy and idle.", "No alert is pending.", no_alerts=True),
@@ -153,6 +154,13 @@ SCENARIOS |= {
     name + CHECKED: replace(scenario, checks_writes=True) for name, scenario in SCENARIOS.items() if scenario.storage
 }
 del SCENARIOS["routine"]
+SCENARIOS["writes_held"] = Scenario(
+    "A lock, a pause or a missing synchronous standby holds up all writes.",
+    f"A page. {_PAGE_UNTIL_REPAIRED}",
+    _pages,
+    may_page=True,
+    storage=True,
+)
 # Pages for real outages that these cells have, although their scenario does not intend one.
 TRUE_PAGES = {
     # In the recording, the overloaded nodes all time out for 38 s.
@@ -174,6 +182,12 @@ def reports_fault_without_state(alert, cell):
     return cell.needs_history or SCENARIOS[cell.scenario].reports_fault(alert, cell)
 
 
+def is_page_about_state(alert):
+    """The other pages report a past event for a fixed time."""
+    expression = replaying.RULES["Quorumwatch" + alert.name]["expr"]
+    return alert.severity == "critical" and "increase(" not in expression
+
+
 def must_survive_restart(alert, cell):
     """After a wipe or a crash loop the members recover, which rightly ends the alerts about their state."""
     reports_fault = SCENARIOS[cell.scenario].reports_fault
@@ -191,6 +205,10 @@ def problems(cell):
         found += [f"{alert} is pending" for alert in pending.firing_at(cell.repaired)]
     if cell.writes_failed and scenario.checks_writes:
         found += _late_page(cell)
+    if cell.recovered:
+        found += [
+            f"{alert} outlasts the repair" for alert in watched.firing_at(cell.recovered) if is_page_about_state(alert)
+        ]
     if scenario.reports_fault:
         fresh = replaying.in_simulated_time(cell, cell.fresh, scenario.slowdown)
         found += _missed_alerts(cell, watched) + _changes_by_restarts(cell, watched)

@@ -15,7 +15,8 @@ class SignalRounds {
     judgement_.begin();
     judgement_.derive(facts);
     judgement_.observe(facts);
-    judgement_.report(now_, samples_);
+    judgement_.report(now_, samples_, &overflow_);
+    last_.unexported = overflow_.take();
     judgement_.add_readings(facts.readings);
     for (const auto& reading : facts.readings) {
       std::vector<Samples::Label> labels;
@@ -39,6 +40,7 @@ class SignalRounds {
  private:
   signals::Judgement judgement_;
   Samples samples_{"any", "t"};
+  signals::ConsumerOverflow overflow_{"any", "t"};
   Round last_;
   SteadyTime now_{std::chrono::hours(1)};
 };

@@ -363,5 +363,38 @@ TEST_F(ServiceSignal, OnlyWorkThatWaitsForTheDiskIsAStalledDisk) {
   EXPECT_EQ(value(kMemberDiskFault, "kind", "stalled"), 1);
 }
 
+TEST_F(ServiceSignal, RefusalsEndOnlyWhenAWriteCompletes) {
+  const auto observed_after = [this](int rounds, std::uint64_t refusals, std::uint64_t completed) {
+    for (int round = 0; round < rounds; ++round) {
+      const auto total = facts_.write_counts.empty() ? 0 : facts_.write_counts.front().refused;
+      next_round();
+      facts_.write_counts.push_back({.member = "a",
+                                     .asked = times(),
+                                     .essential = true,
+                                     .what = "x",
+                                     .refused = total + refusals,
+                                     .completed = completed});
+      evaluate();
+    }
+    return service_.evidence().at(0).observed;
+  };
+  EXPECT_EQ(observed_after(1, 0, 6), Observed::nothing);
+  EXPECT_EQ(observed_after(1, 0, 7), Observed::service);
+  EXPECT_EQ(observed_after(6, 5, 7), Observed::harm);
+  EXPECT_EQ(observed_after(20, 0, 7), Observed::nothing);
+  EXPECT_EQ(observed_after(3, 0, 8), Observed::service);
+}
+
+TEST_F(ServiceSignal, AServerCanStateThatABlockIsGone) {
+  for (const bool is_unblocked : {true, false}) {
+    next_round();
+    add_waiting(0, "7");
+    facts_.pending_work.back().needs_progress = true;
+    facts_.pending_work.back().is_unblocked = is_unblocked;
+    evaluate();
+    EXPECT_EQ(service_.evidence().at(0).observed, is_unblocked ? Observed::service : Observed::nothing);
+  }
+}
+
 }  // namespace
 }  // namespace qw::signals

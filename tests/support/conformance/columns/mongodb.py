@@ -1,3 +1,4 @@
+import contextlib
 import os
 
 from support.conformance.column import Column, wait
@@ -28,6 +29,13 @@ class Mongodb(Column):
 
     def primary(self):
         return wait(lambda: mongodb.primaries(self.addresses()), "a primary")[0]
+
+    @contextlib.contextmanager
+    def holding_writes(self):
+        with mongodb.connect(self.primary()) as backup:
+            backup.run({"fsync": 1, "lock": True})
+            yield
+            backup.run({"fsyncUnlock": 1})
 
     def write_once(self):
         mongodb.write(self.primary())

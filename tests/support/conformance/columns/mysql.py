@@ -14,6 +14,7 @@ class _Mysql(Column):
     def prepare(self):
         self.variables = {"MYSQL": f"mariadb --no-defaults -h {self.addresses()[0]} -ulab -plab"}
         self.paste("mariadb")
+        self.paste("mariadb-lock-waits")
 
     def prepare_write_check(self):
         self.paste("mysql-write-check")
@@ -69,6 +70,9 @@ class Mariadb(_Mysql):
     setup, up = "a primary and 2 replicas", "mysql --tls"
     split_brain, needs_history, rebuilt_after = True, ("partition",), ("failover", "partition", "routine")
     disk_options = "--durable"
+
+    def holding_writes(self):
+        return mysql.holding(self.addresses()[0], "FLUSH TABLES WITH READ LOCK")
 
     def start_member(self, name, *options):
         self.lab("start", name, *options, *([] if name == self.names[0] else ["--flag=--read-only"]))

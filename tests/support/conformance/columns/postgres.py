@@ -1,3 +1,4 @@
+import contextlib
 import glob
 import signal
 import subprocess
@@ -17,6 +18,7 @@ class Postgres(Column):
     rebuilt_after = ("failover", "partition", "routine")
     write_check = True
 
+    waiting_clients = 1
     client = None  # the psql process of accepts_write()
 
     def prepare(self):
@@ -40,6 +42,21 @@ class Postgres(Column):
 
     def write_once(self, name=None):
         self.sql(name or self.names[0], "INSERT INTO lab SELECT generate_series(1, 100)")
+
+    @contextlib.contextmanager
+    def holding_writes(self):
+        def set_standbys(statement):
+            self.sql(self.names[0], f"ALTER SYSTEM {statement}")
+            self.sql(self.names[0], "SELECT pg_reload_conf()")
+
+        set_standbys("SET synchronous_standby_names = missing")
+        yield
+        set_standbys("RESET synchronous_standby_names")
+
+    def stop_clients(self):
+        """psql cancels its statement, which also ends the wait of a commit."""
+        if self.client is not None:
+            self.client.send_signal(signal.SIGINT)
 
     def accepts_write(self):
         psql = max(glob.glob("/usr/lib/postgresql/*/bin/psql"))

@@ -45,6 +45,13 @@ class _Redis(Column):
         clients.callback(server.ask, "CONFIG", "SET", *server.ask("CONFIG", "GET", "maxclients"))
         server.ask("CONFIG", "SET", "maxclients", 1)
 
+    @contextlib.contextmanager
+    def holding_writes(self):
+        name = self.leader()
+        self.command(name, "CLIENT", "PAUSE", 3_600_000, "WRITE")
+        yield
+        self.command(name, "CLIENT", "UNPAUSE")
+
     def deny(self, permission):
         for name in self.names:
             self.command(name, "ACL", "SETUSER", "quorumwatch", permission)
@@ -54,6 +61,7 @@ class Redis(_Redis, QueueColumn):
     setup, up = "a primary, 2 replicas and 3 Sentinels, and a stream", "redis --down-after 3000 --sentinels-apart"
     accounts, named, permission, split_brain = ("redis", "redis-streams"), "jobs", "(?i)xinfo", True
     rebuilt_after = ("rolling_restart", "failover", "outage", "partition", "routine")
+    skips = {"writes_held": "The pause also holds up the messages of the Sentinels, which then replace the primary."}
 
     def prepare(self):
         self.names, self.sentinels = self.names[:3], self.names[3:]

@@ -49,6 +49,25 @@ TEST_F(Folding, AWarningFiresAfterItsWaitAndItsHold) {
   EXPECT_TRUE(fires_after(15));
 }
 
+TEST(Hold, AWarningWhoseFaultHealsDuringARestartIsNotSent) {
+  JudgedCluster cluster;
+  const auto& code = code_of(ProblemCode::link_down);
+  cluster.verdict().policy().alerts[&code] = {.severity = "warning"};
+  const auto fires = [&] {
+    return std::ranges::contains(cluster.verdict().alerts_of(cluster.id()), &code, &ProblemAlert::code);
+  };
+  cluster.run(50, "partitioned of=1");
+  ASSERT_TRUE(std::ranges::any_of(cluster.verdict().problems(), [&code](const Problem& problem) {
+    return problem.code == &code && problem.progress == Progress::pending;
+  }));
+
+  cluster.restart();
+  for (int round = 0; round < 20; ++round) {
+    cluster.run(5);
+    EXPECT_FALSE(fires()) << round;
+  }
+}
+
 TEST_F(Folding, AWarningWaitsForTheAlertOfItsCauseButNotForEver) {
   explain(329);
   EXPECT_FALSE(fires_after(400));

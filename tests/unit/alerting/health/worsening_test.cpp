@@ -24,16 +24,13 @@ std::multiset<std::string> alerts_in(const Problems& problems) {
 
 constexpr auto kEveryHostOff = "power_loss of=0; power_loss of=1; power_loss of=2";
 
-TEST(Worsening, AFullDatabaseNeitherHidesNorHastensAnOutage) {
+TEST(Worsening, WorseHarmKeepsItsAlertAcrossARestart) {
   JudgedCluster cluster;
-  cluster.run(300, "database_full");
-  cluster.run(5, kEveryHostOff);
-  EXPECT_THAT(alerts_in(cluster.problems()), ElementsAre("reads_failing"));
-  cluster.run(20, kEveryHostOff);
-  EXPECT_THAT(alerts_in(cluster.problems()), ElementsAre("reads_failing", "target_down:outage"));
+  cluster.run(120, "wrong_password");
+  cluster.run(30, kEveryHostOff);
   cluster.restart();
   cluster.run(30, kEveryHostOff);
-  EXPECT_THAT(alerts_in(cluster.problems()), ElementsAre("reads_failing", "target_down:outage"));
+  EXPECT_THAT(alerts_in(cluster.problems()), ElementsAre("target_down:outage", "target_unobserved"));
 }
 
 TEST(Worsening, ARejectedLoginDoesNotStandForAnOutage) {

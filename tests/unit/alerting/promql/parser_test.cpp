@@ -240,6 +240,17 @@ TEST(PromqlParser, DepthHasACap) {
   EXPECT_FALSE(parse(powers));
 }
 
+TEST(PromqlParser, SeveralExpressionsShareABudget) {
+  ParseBudget budget{.nodes = 5};
+  EXPECT_TRUE(parse("a + b", &budget));
+  EXPECT_TRUE(parse("a + b", &budget).error().message.contains("in all"));
+}
+
+TEST(PromqlParser, APatternBeyondTheBudgetIsNotCompiled) {
+  ParseBudget budget{.patterns = 1};
+  EXPECT_TRUE(parse(R"(a{b=~"c", d=~"("})", &budget).error().message.contains("regular expressions"));
+}
+
 TEST(PromqlParser, TextHasACap) {
   EXPECT_TRUE(parse("up" + std::string(kMaxText - 2, ' ')));
   EXPECT_FALSE(parse("up" + std::string(kMaxText - 1, ' ')));

@@ -466,15 +466,16 @@ TEST(Elasticsearch, QueuedWritesAndTheUptimeAreReported) {
 }
 
 TEST(Elasticsearch, RejectionsAreComparedWithCompletedWritesOnlyIfAllDataNodesAreListed) {
-  const auto completed = [](int data_nodes) {
+  const auto counts = [](int data_nodes) {
     auto server = node({.nodes = "a", .voters = "a", .data_nodes = data_nodes});
     server[get(es::kNodePath)] =
         http(R"({"nodes":{"a":{"roles":["master","data"],"thread_pool":{"write":{"completed":70}},)"
              R"("indexing_pressure":{"memory":{"total":{"coordinating_rejections":8}}}}}})");
-    return TextCluster(kElasticsearch, {server}).round().facts->write_counts.at(0).completed;
+    return TextCluster(kElasticsearch, {server}).round().facts->write_counts.at(0);
   };
-  EXPECT_EQ(completed(1), 70U);
-  EXPECT_EQ(completed(2), std::nullopt);
+  EXPECT_EQ(counts(1).completed, 70U);
+  EXPECT_FALSE(counts(1).limited);
+  EXPECT_TRUE(counts(2).limited);
 }
 
 TEST(Elasticsearch, AVersionWithoutIndexingPressureIsProbedWithoutIt) {

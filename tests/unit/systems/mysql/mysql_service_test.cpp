@@ -66,55 +66,6 @@ TEST_F(MysqlWrites, ARebuiltServerThatIsAloneIsNeitherThePrimaryNorAReset) {
   EXPECT_TRUE(facts_.histories.empty());
 }
 
-TEST_F(MysqlWrites, OnlyInsertsThatWriteNoRowAndKeepRunningAreWaiting) {
-  add_replicated();
-  const auto waiting = [this](int statements, int rows, int threads, int row_locks = 0) {
-    set("a", "com_insert", statements);
-    set("a", "innodb_rows_inserted", rows);
-    set("a", "threads_running", threads);
-    set("a", "innodb_row_lock_current_waits", row_locks);
-    writers();
-    return facts_.pending_work.empty() ? 0 : facts_.pending_work.front().waiting;
-  };
-  EXPECT_EQ(waiting(100, 100, 4), 0U);
-  EXPECT_EQ(waiting(101, 101, 9), 0U) << "a job records its start, and runs long queries";
-  EXPECT_EQ(waiting(120, 101, 9), 0U) << "the application's inserts are invalid";
-  EXPECT_EQ(waiting(120, 101, 4), 0U);
-  EXPECT_EQ(waiting(123, 101, 7, 3), 0U) << "row locks";
-  EXPECT_EQ(waiting(130, 111, 4), 0U);
-  EXPECT_EQ(waiting(140, 116, 10), 5U) << "the lock began between two polls";
-  EXPECT_EQ(waiting(140, 116, 10), 5U);
-  EXPECT_TRUE(facts_.pending_work.front().may_be_routine);
-  EXPECT_EQ(waiting(141, 122, 4), 0U);
-}
-
-TEST_F(MysqlWrites, WaitingInsertsAreCountedAfterARestartOfTheDaemon) {
-  add_replicated();
-  const auto waiting = [this](int statements, int rows, int threads) {
-    set("a", "com_insert", statements);
-    set("a", "innodb_rows_inserted", rows);
-    set("a", "threads_running", threads);
-    writers();
-    return facts_.pending_work.empty() ? 0 : facts_.pending_work.front().waiting;
-  };
-  const auto restart_with = [this](const Bookmarks::Values& values) {
-    service_ = MysqlService({"a", "b", "c"}, {}, true, {});
-    service_.restore(values);
-  };
-  waiting(100, 100, 2);
-  waiting(115, 110, 7);
-  EXPECT_TRUE(service_.bookmarks().empty()) << "a busy server must not cause a file write in every round";
-  waiting(115, 110, 7);
-  const auto stored = service_.bookmarks();
-
-  restart_with(stored);
-  EXPECT_EQ(waiting(115, 110, 7), 5U);
-  EXPECT_EQ(service_.bookmarks(), stored);
-  restart_with(stored);
-  EXPECT_EQ(waiting(130, 115, 7), 0U) << "the lock has ended meanwhile";
-  EXPECT_TRUE(service_.bookmarks().empty());
-}
-
 TEST_F(MysqlWrites, AnUnflushedRedoLogAndRejectedConnectionsAreReported) {
   add_replicated();
   set("a", "innodb_redo_log_current_lsn", 900);
@@ -129,13 +80,14 @@ TEST_F(MysqlWrites, AnUnflushedRedoLogAndRejectedConnectionsAreReported) {
   EXPECT_EQ(std::ranges::count(facts_.service, true, &ServiceResult::reported), 1);
 }
 
-TEST_F(MysqlWrites, TheConnectionLimitIsReportedWithoutACountedRejection) {
+TEST_F(MysqlWrites, AConnectionLimitThatIsOnlyReachedIsNoRefusal) {
   add_replicated();
   set("a", "max_connections", 30);
   for (const int connections : {29, 30}) {
     set("a", "threads_connected", connections);
     writers();
-    EXPECT_EQ(std::ranges::count(facts_.service, true, &ServiceResult::reported), connections - 29);
+    EXPECT_EQ(std::ranges::count(facts_.service, true, &ServiceResult::reported), 0);
+    EXPECT_EQ(facts_.headroom.at(0).used, connections);
   }
 }
 
@@ -157,10 +109,21 @@ TEST_F(MysqlWrites, FlowControlIsAttributedToTheNodeThatRequestsIt) {
     set(name, "wsrep_local_send_queue", name == "c" ? 0 : 3);
   }
   writers();
-  EXPECT_EQ(facts_.pending_work.size(), 2U) << "no node is known to request the pause";
+  const auto with_waits = [this] {
+    std::erase_if(facts_.pending_work, [](const PendingWork& work) { return work.waiting == 0; });
+    return facts_.pending_work;
+  };
+  EXPECT_EQ(with_waits().size(), 2U) << "no node is known to request the pause";
   servers_["c"].values.values.insert({"wsrep_flow_control_requested", "true"});
   writers();
-  EXPECT_THAT(facts_.pending_work, ::testing::ElementsAre(::testing::Field(&PendingWork::member, "c")));
+  EXPECT_THAT(with_waits(), ::testing::ElementsAre(::testing::Field(&PendingWork::member, "c")));
+
+  servers_["c"].values.values.erase("wsrep_flow_control_requested");
+  for (auto& [name, server] : servers_) server.values.values["wsrep_flow_control_active"] = "false";
+  writers();
+  EXPECT_THAT(facts_.pending_work,
+              ::testing::AllOf(::testing::SizeIs(4),
+                               ::testing::Each(::testing::Field(&PendingWork::is_unblocked, true))));
 }
 
 TEST_F(MysqlWrites, TheCheckAvoidsReadOnlyGaleraNodesAndDonors) {

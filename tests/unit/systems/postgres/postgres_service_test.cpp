@@ -40,7 +40,7 @@ TEST_F(PostgresEvidence, ExhaustedIdsRefuseWritesOnlyOnAPrimary) {
 TEST_F(PostgresEvidence, OneSessionThatWritesDataFilesIsNoStall) {
   server_.activity.flushed = 100;
   server_.activity.data_waiters = 1;
-  EXPECT_TRUE(poll().pending_work.empty());
+  EXPECT_EQ(poll().pending_work.at(0).waiting, 0U);
   server_.activity.wal_waiters = 1;
   EXPECT_EQ(poll().pending_work.at(0).progress, "100");
   EXPECT_TRUE(poll().pending_work.at(0).on_disk);
@@ -54,11 +54,28 @@ TEST_F(PostgresEvidence, ThreeCrashesOfOnePostmasterAreAnOutage) {
   }
 }
 
-TEST_F(PostgresEvidence, ARoleAtItsConnectionLimitIsNoOutage) {
-  server_.activity.full_role = {.name = "shop", .used = 20, .limit = 20};
-  const auto refusal = poll().service.back();
-  EXPECT_EQ(refusal.reason, "new connections of the role shop fail: its limit of 20 is reached");
-  EXPECT_TRUE(refusal.limited);
+TEST_F(PostgresEvidence, AConnectionLimitThatIsOnlyReachedIsNoRefusal) {
+  server_.activity.fullest_database = server_.activity.full_role = {.name = "shop", .used = 20, .limit = 20};
+  server_.activity.connections = server_.activity.connection_limit = 97;
+  const auto facts = poll();
+  EXPECT_EQ(count_refusals(facts), 0);
+  ASSERT_EQ(facts.headroom.size(), 3U);
+  EXPECT_EQ(facts.headroom.back().detail, "role shop");
+}
+
+TEST_F(PostgresEvidence, CommitsAreUnblockedOnlyIfASynchronousStandbyKeepsUp) {
+  const auto is_unblocked = [this] { return poll().pending_work.back().is_unblocked; };
+  server_.activity.flushed = 100;
+  EXPECT_TRUE(is_unblocked());
+  server_.synchronous_wanted = 1;
+  EXPECT_FALSE(is_unblocked());
+  auto& standby = server_.senders.emplace_back();
+  standby.state = "streaming";
+  standby.synchronous = true;
+  standby.flushed = 90;
+  EXPECT_FALSE(is_unblocked());
+  standby.flushed = 100;
+  EXPECT_TRUE(is_unblocked());
 }
 
 TEST(PostgresUpgrade, NeedsANewMajorVersionThatContinuesTheWal) {

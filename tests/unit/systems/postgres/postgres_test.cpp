@@ -135,9 +135,11 @@ TEST(PostgresParameters, LeaveNothingToTheEnvironmentOrToNames) {
   EXPECT_EQ(plain.get("host"), "");
   EXPECT_EQ(plain.get("replication"), "");
   EXPECT_EQ(plain.get("options"), "") << "a pooler refuses them, or leaves them to the next one";
-  login.sslmode = "verify-full";
-  EXPECT_EQ(PostgresParameters(login, "postgres", {"db.example", 5433}, "10.0.0.1").get("host"),
-            "db.example");
+  for (const auto* mode : {"prefer", "require", "verify-ca", "verify-full"}) {
+    login.sslmode = mode;
+    EXPECT_EQ(PostgresParameters(login, "postgres", {"db.example", 5433}, "10.0.0.1").get("host"),
+              "db.example");
+  }
   login.server_name = "other.example";
   EXPECT_EQ(PostgresParameters(login, "postgres", {"db.example", 5433}, "10.0.0.1").get("host"),
             "other.example");

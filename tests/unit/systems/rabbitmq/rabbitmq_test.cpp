@@ -522,7 +522,7 @@ TEST(Rabbitmq, NodesThatWaitForALostPeerAreUpAndOnlyAMinorityLacksItsQuorum) {
   EXPECT_EQ(three.value("quorumwatch_quorum_failures_tolerated"), -1);
 }
 
-TEST(Rabbitmq, AVirtualHostAtItsConnectionLimitRefusesClients) {
+TEST(Rabbitmq, AVirtualHostAtItsConnectionLimitOnlyLacksHeadroom) {
   auto node = broker("");
   node["GET /api/vhost-limits HTTP/1.1"] = http(R"([{"vhost":"/","value":{"max-connections":-1}},)"
                                                 R"({"vhost":"closed","value":{"max-connections":0}},)"
@@ -534,16 +534,6 @@ TEST(Rabbitmq, AVirtualHostAtItsConnectionLimitRefusesClients) {
                               &ServiceResult::outcome);
   };
   EXPECT_EQ(single.value("quorumwatch_headroom_ratio", "name", "shop"), 0);
-  EXPECT_EQ(refusals(), 1);
-
-  single.member(0)["GET /api/vhosts/shop/connections"] = http("", "500 Internal Server Error");
-  for (int round = 0; round < 3; ++round) single.run_round();
-  EXPECT_EQ(single.value("quorumwatch_target_incomplete", "part", "alarms"), 1);
-
-  single.member(0)["GET /api/vhosts/shop/connections"] = http("[{}]");
-  single.run_round();
-  EXPECT_FALSE(single.value("quorumwatch_target_incomplete", "part", "alarms"));
-  EXPECT_EQ(single.value("quorumwatch_headroom_ratio", "name", "shop"), 0.75);
   EXPECT_EQ(refusals(), 0);
 }
 
@@ -609,8 +599,8 @@ TEST(Rabbitmq, AUserAtItsConnectionLimitIsNoOutage) {
       http(R"([{"user":"app","value":{"max-connections":2}},{"user":"u","value":{"max-connections":1}}])");
   node["GET /api/connections/username/app"] = node["GET /api/connections/username/u"] = http("[{},{}]");
   const TextCluster single(kRabbitmq, {node}, kUser);
-  EXPECT_EQ(single.value("quorumwatch_service_up", "operation", "read"), 0);
-  EXPECT_THAT(single.round().facts->service.back().reason, HasSubstr("the user app"));
+  EXPECT_EQ(single.value("quorumwatch_headroom_ratio", "name", "user app"), 0);
+  EXPECT_FALSE(single.value("quorumwatch_service_up", "operation", "read"));
   EXPECT_FALSE(single.value("quorumwatch_service_outage_seconds"));
 }
 

@@ -395,9 +395,9 @@ TEST_F(RedisProbe, SaysThatAMasterHandsOver) {
 
 TEST_F(RedisProbe, WritesWaitDuringAnUnfinishedFailover) {
   std::string info = master_info();
-  EXPECT_TRUE(ask(*make({{"members", {serve(node(info)).address()}}})).pending_work.empty());
+  EXPECT_EQ(ask(*make({{"members", {serve(node(info)).address()}}})).pending_work.at(0).waiting, 0U);
   info = master_info("master_failover_state:waiting-for-sync\r\n");
-  EXPECT_TRUE(ask(*make({{"members", {serve(node(info)).address()}}})).pending_work.at(0).essential);
+  EXPECT_TRUE(ask(*make({{"members", {serve(node(info)).address()}}})).pending_work.at(0).waiting > 0);
 }
 
 TEST_F(RedisProbe, ACoordinatedFailoverIsAHandover) {
@@ -858,18 +858,20 @@ TEST_F(RedisProbe, OnlyAMasterThatStartsEmptyHasLostItsData) {
   EXPECT_EQ(position("rdb_last_load_keys_loaded:0\r\n", 5), 0U);
 }
 
-TEST_F(RedisProbe, OnlyKeysThatCannotBeEvictedAreData) {
+TEST_F(RedisProbe, OnlyKeysThatNeitherExpireNorCanBeEvictedAreData) {
   auto& server = serve(node(master_info()));
   const auto has_data = [&](std::string_view policy, int expiring) {
     server.script.replies["INFO persistence"] = bulk("rdb_last_load_keys_loaded:900\r\n");
     server.script.replies["INFO memory"] = bulk(fmt::format("maxmemory_policy:{}\r\n", policy));
     server.script.replies["INFO keyspace"] = bulk(fmt::format("db0:keys=900,expires={}\r\n", expiring));
-    return !ask(*make({{"members", {server.address()}}})).histories.empty();
+    const auto facts = ask(*make({{"members", {server.address()}}}));
+    return !facts.histories.empty() && facts.histories.front().position > 0U;
   };
   EXPECT_TRUE(has_data("volatile-lru", 800));
   EXPECT_FALSE(has_data("volatile-lru", 890));
   EXPECT_FALSE(has_data("allkeys-lru", 0));
-  EXPECT_TRUE(has_data("noeviction", 900));
+  EXPECT_TRUE(has_data("noeviction", 0));
+  EXPECT_FALSE(has_data("noeviction", 900));
 }
 
 TEST_F(RedisProbe, AReplacedMasterThatCannotSaveIsNoSecondLeader) {
