@@ -1,9 +1,10 @@
 #include "probes/own_delay.hpp"
-#include "daemon/core/base/error_codes.hpp"
 
 #include <algorithm>
 #include <expected>
 #include <map>
+
+#include "daemon/core/base/error_codes.hpp"
 
 namespace qw::probes {
 namespace {

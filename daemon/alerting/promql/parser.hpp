@@ -29,11 +29,15 @@ inline constexpr std::size_t kMaxText = 1 << 20;
 /// What one or several expressions may still contain. The parser counts it down, and fails beyond it.
 struct ParseBudget {
   static constexpr std::size_t kMaxNodes = 200'000;
-  /// For a query. Each is compiled by the parser, and again by the store on the event loop.
   static constexpr std::size_t kMaxPatterns = 64;
+  static constexpr std::size_t kMaxInstructions = 200'000;
+
+  /// The store compiles the regular expressions of a query again, on the event loop.
+  static ParseBudget of_query() { return {.patterns = kMaxPatterns, .instructions = kMaxInstructions}; }
 
   std::size_t nodes = kMaxNodes;
   std::size_t patterns = SIZE_MAX;
+  std::size_t instructions = SIZE_MAX;  ///< of all regular expressions
 };
 
 /// A whole expression, types checked. What we do not support (native histograms, experimental functions) is

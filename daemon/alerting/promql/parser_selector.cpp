@@ -137,10 +137,17 @@ bool Parser::matcher(std::vector<store::Matcher>& into) {
   }
   --budget().patterns;
   const auto pattern = Pattern::compile(into.back().value);
-  if (pattern) return true;
-  fail({.begin = label.span.begin, .end = value.span.end},
-       "error parsing regexp: " + sanitize(pattern.error().message()));
-  return false;
+  if (!pattern) {
+    fail({.begin = label.span.begin, .end = value.span.end},
+         "error parsing regexp: " + sanitize(pattern.error().message()));
+    return false;
+  }
+  if (pattern->instructions() > budget().instructions) {
+    fail(value.span, "the regular expressions are too large together; use fewer repetitions");
+    return false;
+  }
+  budget().instructions -= pattern->instructions();
+  return true;
 }
 
 /// Ranges, subqueries, offset and `@` behind an expression.

@@ -117,6 +117,10 @@ std::size_t Pattern::groups() const {
   return compiled_->groups - 1;
 }
 
+std::size_t Pattern::instructions() const {
+  return static_cast<std::size_t>(compiled_->regex.ProgramSize());
+}
+
 bool Pattern::matches(std::string_view value) const {
   return RE2::FullMatch(piece(value), compiled_->regex);
 }

@@ -20,6 +20,8 @@ class Pattern {
   const std::string& text() const;
   /// The number of capturing groups.
   std::size_t groups() const;
+  /// The size of its program, with which the time to compile it grows.
+  std::size_t instructions() const;
   /// Whether it matches the whole of `value`, as in every matcher of Prometheus.
   bool matches(std::string_view value) const;
   /// Whether it matches somewhere in `value`.

@@ -1,8 +1,8 @@
 #include "daemon/core/model/blind_spots.hpp"
 
 #include <fmt/format.h>
-
 #include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <set>

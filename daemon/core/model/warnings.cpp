@@ -1,6 +1,7 @@
 #include "daemon/core/model/warnings.hpp"
 
 #include <fmt/format.h>
+
 #include <utility>
 
 #include "daemon/core/base/error_codes.hpp"

@@ -1,9 +1,10 @@
 #include "daemon/core/net/reply_memory.hpp"
-#include "daemon/core/base/error_codes.hpp"
 
 #include <fmt/format.h>
 
 #include <atomic>
+
+#include "daemon/core/base/error_codes.hpp"
 
 namespace qw::net {
 namespace {

@@ -109,7 +109,7 @@ ApiResult<QueryRequest> read_query(const Form& form, bool range, Millis now, con
   }
   if (const auto bounds = read_bounds(form, request); !bounds) return std::unexpected(bounds.error());
   request.text = form.get("query");
-  promql::ParseBudget budget{.patterns = promql::ParseBudget::kMaxPatterns};
+  auto budget = promql::ParseBudget::of_query();
   auto expr = promql::parse(request.text, &budget);
   if (!expr) return invalid("query", expr.error().print(request.text));
   const auto type = (*expr)->type;
@@ -133,7 +133,7 @@ ApiResult<SeriesRequest> read_series_request(const Form& form, bool needs_matche
   if (!end) return std::unexpected(end.error());
   request.start = *start;
   request.end = *end;
-  promql::ParseBudget budget{.patterns = promql::ParseBudget::kMaxPatterns};
+  auto budget = promql::ParseBudget::of_query();
   for (const auto& text : form.all("match[]")) {
     auto matchers = promql::parse_matchers(text, &budget);
     if (!matchers) return invalid("match[]", matchers.error().print(text));

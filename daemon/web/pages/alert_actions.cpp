@@ -1,8 +1,8 @@
 #include "daemon/web/pages/alert_actions.hpp"
 
 #include <fmt/format.h>
-
 #include <fmt/ranges.h>
+
 #include <algorithm>
 #include <array>
 #include <vector>

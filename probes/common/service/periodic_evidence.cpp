@@ -1,8 +1,9 @@
 #include "probes/common/service/periodic_evidence.hpp"
-#include "daemon/core/model/warnings.hpp"
 
 #include <algorithm>
 #include <utility>
+
+#include "daemon/core/model/warnings.hpp"
 
 namespace qw::probes {
 

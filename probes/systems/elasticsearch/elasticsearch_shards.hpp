@@ -71,7 +71,7 @@ class ShardDisks {
   wire::elasticsearch::FloodStage flood_stage_;  ///< the whole disk until it is read
   std::vector<std::pair<std::string, wire::elasticsearch::Node>> nodes_;
   std::vector<std::string> polled_;
-  OptionalPart requests_{GapPart::alarms, "its disk space", "cluster:monitor/nodes/stats"};
+  OptionalPart requests_{GapPart::alarms, "its disk space", "cluster:monitor/allocation/stats"};
   std::optional<Warning> denied_watermark_;
 };
 

@@ -1,8 +1,10 @@
 #include "probes/systems/mysql/mysql_state.hpp"
 
 #include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
+
 #include "daemon/core/base/text.hpp"
 #include "probes/systems/mysql/mysql_errors.hpp"
 #include "probes/wire/foreign_time.hpp"

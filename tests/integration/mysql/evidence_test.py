@@ -48,6 +48,8 @@ class Mariadb(DefaultDaemons):
 
         with self.inserts_behind("FLUSH TABLES WITH READ LOCK"):
             self.await_page(daemon, "WritesFailing", "writers wait for a lock on the whole server")
+        daemon.expect_text("stays until it has been absent for 2 minutes")
+        daemon.rounds(ROUNDS_UNTIL_A_PAGE)
         daemon.expect_resolved()
 
 

@@ -131,7 +131,8 @@ TEST(Elasticsearch, ARoleThatMayNotReadTheDiskSpaceLosesOnlyThatFigure) {
   EXPECT_EQ(of_member(cluster, kClaim, 0), 1);
   EXPECT_EQ(of_member(cluster, "quorumwatch_headroom_ratio", 0), std::nullopt);
   EXPECT_EQ(of_member(cluster, "quorumwatch_headroom_ratio", 1), 0.25);
-  EXPECT_EQ(cluster.warnings(), "");
+  EXPECT_EQ(cluster.warnings(),
+            "the request for its disk space is denied, and needs cluster:monitor/allocation/stats\n");
 }
 
 /// A node of a cluster in which node a has `version`, and node b has `other_version`.

@@ -132,7 +132,7 @@ TEST(PostgresParameters, LeaveNothingToTheEnvironmentOrToNames) {
   const PostgresParameters plain(login, "postgres", {"db.example", 5433}, "10.0.0.1");
   EXPECT_EQ(plain.get("hostaddr"), "10.0.0.1");
   EXPECT_EQ(plain.get("port"), "5433");
-  EXPECT_EQ(plain.get("host"), "");
+  EXPECT_EQ(plain.get("host"), "db.example");
   EXPECT_EQ(plain.get("replication"), "");
   EXPECT_EQ(plain.get("options"), "") << "a pooler refuses them, or leaves them to the next one";
   for (const auto* mode : {"prefer", "require", "verify-ca", "verify-full"}) {

@@ -233,9 +233,19 @@ TEST_F(QueryApiTest, AQueryMayHaveSoManyRegularExpressions) {
   std::string matchers;
   for (int i = 0; i < 65; ++i) matchers += "a=~\"b\",";
   expect_error(get("query", {{"query", "sum(up{" + matchers + "})"}}), 400, "bad_data",
-               "invalid parameter \"query\": more than 64 regular expressions");
+               "invalid parameter \"query\": 1:459: parse error: more than 64 regular expressions");
   expect_error(get("series", {{"match[]", "up{" + matchers + "}"}}), 400, "bad_data",
-               "invalid parameter \"match[]\": more than 64 regular expressions");
+               "invalid parameter \"match[]\": 1:455: parse error: more than 64 regular expressions");
+}
+
+TEST_F(QueryApiTest, TheSizeOfAllRegularExpressionsIsLimited) {
+  const std::string large = R"(a=~`\pL{30}`,)";
+  EXPECT_EQ(get("query", {{"query", "up{" + large + "}"}}).status, 200U);
+  std::string matchers;
+  for (int i = 0; i < 20; ++i) matchers += large;
+  const auto reply = get("query", {{"query", "up{" + matchers + "}"}});
+  EXPECT_EQ(reply.status, 400U);
+  EXPECT_TRUE(reply.body->contains("too large together")) << *reply.body;
 }
 
 TEST_F(QueryApiTest, AnEvaluationEndsAtItsDeadline) {
