@@ -198,7 +198,11 @@ class MemoryLimits(unittest.TestCase):
         self.assertEqual(report.count('"claim":"not_leader"'), 20, report[:2000])
 
     def test_queries_give_way_to_replies(self):
-        reply = http_reply(b'{"role":"replica","state":"running","a":[' + b"0," * 1_200_000 + b"0]}")
+        def status(rows):
+            row = b"[" + b"0," * 1000 + b"0],"
+            return http_reply(b'{"role":"replica","state":"running","a":[' + row * rows + b"0]}")
+
+        reply = status(7500)
         members = self.members(3, lambda connection, _: connection.sendall(reply))
         daemon = self.start(targets=[{"system": "patroni", "name": "a", "members": members, "timeout": "5s"}])
         form = urllib.parse.urlencode({"query": f'label_join({LARGE_LABEL % MANY_SERIES}, "b", "x", "t")'}).encode()
@@ -211,8 +215,11 @@ class MemoryLimits(unittest.TestCase):
                 with refusal:
                     return refusal.status
 
+        rounds = 'quorumwatch_probe_rounds_total{target="a"}'
         with concurrent.futures.ThreadPoolExecutor(6) as clients:
-            self.assertLessEqual(set(clients.map(query, range(60))), {200, 503})
+            while sum(daemon.values(rounds)) < 3:
+                self.assertLessEqual(set(clients.map(query, range(24))), {200, 503})
+        reply = status(1200)
         until(lambda: daemon.values("quorumwatch_member_up") == [1, 1, 1], PATIENCE, "all members to respond")
         self.assertEqual(query(0), 200)
         self.check_peak(daemon.take_peak())

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "daemon/core/async/slots.hpp"
+#include "daemon/core/async/spare_memory.hpp"
 #include "daemon/core/base/gzip.hpp"
 #include "daemon/web/api/gather.hpp"
 #include "daemon/web/api/query_json.hpp"
@@ -67,7 +68,7 @@ struct Evaluation {
   std::shared_ptr<const promql::Gathered> source;
 
   void run(Outcome& into) const {
-    constexpr std::size_t kBytesOfPoint = 16, kBytesOfSeries = 64;
+    constexpr std::size_t kBytesOfPoint = 16, kBytesOfSeries = 64, kMostKeptBytes = 8U << 20U;
     into.memory = std::make_shared<MemoryClaim>();
     if (into.memory->try_add((source->points() * kBytesOfPoint) + (source->series() * kBytesOfSeries)))
       answer(into);
@@ -76,6 +77,8 @@ struct Evaluation {
           ApiError(503, "unavailable",
                    "not enough memory for this query beside the probes and the other queries; try again, or "
                    "select fewer series"));
+    // The heap would keep the freed labels, and replies do not reuse them.
+    if (into.memory->bytes() > into.body.size() + kMostKeptBytes) trim_heap();
     into.memory->resize(into.body.size());
   }
 
