@@ -88,6 +88,7 @@ def _process(keeper, options, name, first):
     command = [
         *ALL_OR_NONE,
         "env",
+        f"--chdir={directory}",  # Mnesia dumps its state there when it fails.
         f"HOME={directory}",
         f"PATH={os.path.dirname(options.binary)}:/usr/bin:/bin",
         *(f"RABBITMQ_{key}={value}" for key, value in settings.items()),
