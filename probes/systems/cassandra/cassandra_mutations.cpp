@@ -29,7 +29,10 @@ Task<void> CassandraMutations::query(CassandraConnection& node, SteadyTime now, 
     co_return;
   }
   known.is_denied = !pool->rows && pool->rows.error().kind() == ErrorKind::rejected;
-  if (!pool->rows) known.next_query = now + kMutationsRefusedPause;
+  // The pause grows, so that a grant during the setup takes effect soon.
+  known.pause =
+      pool->rows ? Nanoseconds() : std::clamp(2 * known.pause, kMutationsInterval, kMutationsRefusedPause);
+  if (!pool->rows) known.next_query = now + known.pause;
   if (!pool->rows || pool->rows->empty()) co_return;
 
   const auto& row = pool->rows->front();

@@ -21,6 +21,7 @@ class CassandraMutations {
  private:
   struct Node {
     SteadyTime next_query;
+    Nanoseconds pause{};  ///< after the last refusal
     std::string completed;
     std::optional<PendingWork> work;
     bool is_denied = false;
