@@ -5,11 +5,11 @@ import concurrent.futures
 import contextlib
 import gzip
 import json
-import os
 import socket
 import socketserver
 import struct
 import subprocess
+import sys
 import tempfile
 import threading
 import unittest
@@ -27,6 +27,10 @@ LIMIT_MIB = 256
 IS_SANITIZED = any(name in Path(DAEMON).read_bytes() for name in (b"__asan_init", b"__tsan_init"))
 LARGE_LABEL = 'label_replace(%s, "a", "' + "x" * 30_000 + '", "", "")'
 MANY_SERIES = 'max_over_time(count_values("t", vector(time()))[600s:1s])'
+# A child inherits the peak memory of its parent, so a small process starts the command.
+PEAK = """import resource, subprocess, sys
+subprocess.run(sys.argv[1:], stderr=subprocess.STDOUT)
+print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss, file=sys.stderr)"""
 
 
 def nested(step, innermost, levels):
@@ -59,11 +63,9 @@ class MemoryLimits(unittest.TestCase):
 
     def run_command(self, *words):
         """Its output, after checking its peak memory."""
-        with open(self.folder / "output", "w+b") as output:
-            command = subprocess.Popen([DAEMON, *words], stdout=output, stderr=output)
-            _, command.returncode, usage = os.wait4(command.pid, 0)
-        self.check_peak(usage.ru_maxrss / 1024, words[0])
-        return (self.folder / "output").read_text()
+        done = subprocess.run([sys.executable, "-c", PEAK, DAEMON, *words], capture_output=True, text=True, check=True)
+        self.check_peak(int(done.stderr) / 1024, words[0])
+        return done.stdout
 
     def members(self, count, respond):
         """The addresses of servers that call `respond(connection, request)` for each request."""
@@ -149,10 +151,16 @@ class MemoryLimits(unittest.TestCase):
         daemon = self.start()
         address = urllib.parse.urlsplit(daemon.url)
         form = urllib.parse.urlencode({"query": LARGE_LABEL % MANY_SERIES}).encode()
-        for _ in range(16):
+
+        def stall():
             client = self.enterContext(socket.create_connection((address.hostname, address.port), timeout=120))
             client.sendall(b"POST /api/v1/query HTTP/1.1\r\nContent-Length: %d\r\n\r\n" % len(form) + form)
-            self.assertEqual(client.recv(12), b"HTTP/1.1 200")
+            return client.recv(12).split()[1]
+
+        # Unread responses occupy the memory of the queries, until their connections time out.
+        self.assertEqual({stall() for _ in range(16)}, {b"200", b"503"})
+        self.assertEqual(daemon.values("vector(1)"), [1])
+        until(lambda: stall() == b"200", PATIENCE, "the unread responses to be dropped", pause=1)
         self.check_peak(daemon.take_peak(), "unread responses")
 
         for _ in range(300):
