@@ -77,10 +77,10 @@ std::optional<net::Mistake> find_mistake(unsigned code, std::string_view text,
   return code == CR_SSL_CONNECTION_ERROR ? net::find_tls_mistake(text) : std::nullopt;
 }
 
-/// Kept across a change of members, so that a hung server does not get further connections.
 /// The name of a stalled handshake in the connection limit, which then admits a login in plain text.
 constexpr std::string_view kMysqlTlsRequest = "TLS handshake";
 
+/// Kept across a change of members, so that a hung server does not get further connections.
 struct MysqlConnectionLimit : net::ConnectionLimit {
   explicit MysqlConnectionLimit(const Clock& clock) : net::ConnectionLimit(clock, Mode::strict) {}
 };

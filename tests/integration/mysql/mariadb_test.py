@@ -139,7 +139,7 @@ class Mariadb(MysqlCluster):
             f"- {{system: mysql, name: shop, members: [{address}, {frozen}], username: lab, password_file: mysql.password,\n"
             "   tls: {ca_file: lab/certs/ca.crt}}\n"
         )
-        daemon.expect_text("timed out while connecting")
+        daemon.expect_text("accepted TLS, but the handshake timed out")
         daemon.expect_alert("MemberUnanswered")
         for verb, writable in (("stop", []), ("cont", [1])):
             self.lab(verb, "mysql-1")

@@ -177,7 +177,9 @@ TEST_P(RedisWriteCheck, PlannedFailOversPageNobody) {
   constexpr int kFailOvers = 4;
   for (int i = 1; i <= kFailOvers && !HasFailure(); ++i) {
     fail_over(watched, lab.node("sentinel-1"));
-    watched.until([&](const Round& round) { return elections(round) == before + i && is_healthy(round); });
+    const Round after = watched.until(
+        [&](const Round& round) { return elections(round) >= before + i && is_healthy(round); });
+    ASSERT_EQ(elections(after), before + i) << cli(lab.node("sentinel-1"), "sentinel master mymaster");
   }
   EXPECT_EQ(value(watched.round(), "quorumwatch_leader_elections_total", "cause", "unplanned"), 0);
   expect_quiet(watched);
