@@ -73,14 +73,29 @@ double config_epoch(const lab::Node& sentinel) {
   return std::regex_search(master, found, std::regex("config-epoch\n([0-9]+)")) ? std::stod(found[1]) : -1;
 }
 
+/// The completed failovers in a Sentinel's log.
+double count_failovers(const lab::Node& sentinel) {
+  std::ifstream log(sentinel.log);
+  double count = 0;
+  for (std::string line; std::getline(log, line);) count += line.contains("+switch-master") ? 1 : 0;
+  return count;
+}
+
+/// A Sentinel disconnects itself from each server that it reconfigures, and cannot promote it meanwhile.
+bool has_usable_replicas(const lab::Node& sentinel) {
+  const std::string replicas = cli(sentinel, "sentinel replicas mymaster");
+  return !replicas.contains("disconnected") && !replicas.contains("s_down") &&
+         !replicas.contains("role-reported\nmaster");
+}
+
 /// Returns when the Sentinel has completed one failover. Its OK does not promise that: it aborts the failover
-/// if the replicas are slow to respond at that moment.
+/// if the replicas are slow to respond at that moment. Such an attempt uses up an epoch.
 void fail_over(WatchedTarget& watched, const lab::Node& sentinel) {
   const double epoch = config_epoch(sentinel);
   watched.until([&](const Round&) {
     if (cli(sentinel, "sentinel master mymaster").contains("failover_in_progress")) return false;
     if (config_epoch(sentinel) > epoch) return true;
-    cli(sentinel, "sentinel failover mymaster");
+    if (has_usable_replicas(sentinel)) cli(sentinel, "sentinel failover mymaster");
     return false;
   });
 }
@@ -173,13 +188,17 @@ TEST_P(RedisWriteCheck, PlannedFailOversPageNobody) {
   // In a long interval, a Sentinel's hello usually follows the check's write and the promotion.
   const WatchedTarget::Pace pace{.interval = GetParam() ? 2s : kPace.interval, .timeout = kLongTimeout};
   WatchedTarget watched(kRedis, fmt::format("{}, write_check: {}", members_of(lab), GetParam()), pace);
-  const double before = elections(watched.until(is_healthy));
+  ASSERT_EQ(elections(watched.until(is_healthy)), 0);
+  const auto sentinel = lab.node("sentinel-1");
   constexpr int kFailOvers = 4;
   for (int i = 1; i <= kFailOvers && !HasFailure(); ++i) {
-    fail_over(watched, lab.node("sentinel-1"));
-    const Round after = watched.until(
-        [&](const Round& round) { return elections(round) >= before + i && is_healthy(round); });
-    ASSERT_EQ(elections(after), before + i) << cli(lab.node("sentinel-1"), "sentinel master mymaster");
+    fail_over(watched, sentinel);
+    const double attempts = config_epoch(sentinel);
+    const Round after =
+        watched.until([&](const Round& round) { return elections(round) >= attempts && is_healthy(round); });
+    ASSERT_EQ(count_failovers(sentinel), i);
+    ASSERT_EQ(elections(after), attempts);
+    ASSERT_EQ(value(after, "quorumwatch_leader_elections_total", "cause", "failed"), attempts - i);
   }
   EXPECT_EQ(value(watched.round(), "quorumwatch_leader_elections_total", "cause", "unplanned"), 0);
   expect_quiet(watched);
