@@ -29,9 +29,12 @@ bool comes_to_say(const std::string& address, const std::string& path, const std
 
 TEST(Report, TellsWhatTheDaemonSawAfterItHasEnded) {
   const test::TempFolder folder;
-  const auto config = folder.write(
-      "q.yml", "targets:\n  - {system: redis, name: nobody, members: ['127.0.0.1:" +
-                   std::to_string(test::closed_port()) + "'], interval: 100ms, timeout: 80ms}\n");
+  // On a slow machine, the page would otherwise fire, and give the incident its own title.
+  const auto config =
+      folder.write("q.yml", "targets:\n  - {system: redis, name: nobody, members: ['127.0.0.1:" +
+                                std::to_string(test::closed_port()) +
+                                "'], interval: 100ms, timeout: 80ms}\n"
+                                "rules: {overrides: {QuorumwatchTargetDown: {for: 1h}}}\n");
   const auto state = config.substr(0, config.rfind('/'));
   for (int run = 0; run < 2; ++run) {
     Child daemon(
